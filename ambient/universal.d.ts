@@ -27,6 +27,8 @@ declare function queueMicrotask(callback: () => void): void;
 
 declare function atob(data: string): string;
 
+declare function btoa(data: string): string;
+
 interface AbortSignal {
   readonly aborted: boolean;
   // biome-ignore lint/suspicious/noExplicitAny: Node and the DOM both say any.

@@ -3,11 +3,13 @@
  *
  *     npx tsx advanced/http-kv/main.ts [--protocol paxos]
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Client } from './client.js';
 import { freePorts } from './free-ports.js';
@@ -67,6 +69,6 @@ async function leader(): Promise<string> {
       const status = (await response?.json()) as { id: string; role: string } | undefined;
       if (status?.role === 'leader') return status.id;
     }
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await sleep(20);
   }
 }

@@ -8,6 +8,7 @@
  *     await kv.get('colour');                                            // → { outcome: 'found', value: <blue> }
  *     kv.close();
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientSession, decodeResult as decodeSessionResult, encodeCommand } from '@dsys/raft';
 import { Connection, type Reply } from './connection.js';
 import type { Credentials } from './port.js';
@@ -195,7 +196,7 @@ export class Client {
   /** Pauses, and returns whether there is time for another attempt. */
   private async maybeAgain(until: number): Promise<boolean> {
     if (this.isClosed || performance.now() > until) return false;
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await sleep(PAUSE_MS);
     return !this.isClosed;
   }
 }

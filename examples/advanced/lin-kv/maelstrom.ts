@@ -7,8 +7,10 @@
  * was never proposed or forwarded. Otherwise the node does not respond, and the client must treat the outcome as
  * unknown. Keys and values are arbitrary JSON, stored as text.
  */
+
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { LineTransport, type Message, say } from './lines.js';
@@ -192,4 +194,4 @@ function operationOf(body: Message['body']): Operation | null {
 
 const bytesOf = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 const jsonOf = (bytes: Uint8Array): unknown => JSON.parse(new TextDecoder().decode(bytes));
-const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+const pause = (): Promise<void> => sleep(PAUSE_MS);

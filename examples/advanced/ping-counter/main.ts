@@ -6,6 +6,7 @@
  *     npx tsx advanced/ping-counter/main.ts --tcp    over TCP, on this machine
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { StateMachine } from '@dsys/core';
 import { Driver } from '@dsys/core/driver';
@@ -67,7 +68,7 @@ async function ping(): Promise<number> {
   for (;;) {
     const answer = elected === null ? null : await running.get(elected)?.propose(new Uint8Array());
     if (answer?.outcome === 'applied') return answer.index;
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await sleep(5);
   }
 }
 

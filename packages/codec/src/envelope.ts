@@ -8,6 +8,7 @@
  *
  * The payload is 8-byte aligned, so typed arrays can view it in place. The first byte is "d" with its high bit set, which excludes text and detects 7-bit transfers. The checksum (XXH64 of all preceding bytes, seed 0) detects accidental corruption, not tampering.
  */
+
 import { xxh64Bytes } from '@dsys/hash';
 import { wrongType } from './bad-option.js';
 import { checkBytes } from './byte-like.js';
@@ -16,6 +17,7 @@ import { EncodeError } from './errors.js';
 import { readU8, readU32, writeU8, writeU32, writeU64Lanes } from './fixed.js';
 import { type OptionNames, resolveOptions } from './option-names.js';
 import { atMost, ByteReader } from './reader.js';
+import { spacedHex } from './spaced-hex.js';
 import { ByteWriter } from './writer.js';
 
 const MAGIC = 0x737973e4;
@@ -124,7 +126,7 @@ export function openEnvelope(bytes: Uint8Array, options: OpenEnvelopeOptions): E
 
   const reader = new ByteReader(bytes);
   if (readU32(reader, 'magic') !== MAGIC) {
-    throw reader.invalid('magic', 'e4 73 79 73', hex(bytes.subarray(0, 4)), 'decode-not-an-envelope');
+    throw reader.invalid('magic', 'e4 73 79 73', spacedHex(bytes.subarray(0, 4)), 'decode-not-an-envelope');
   }
 
   const head = readHead(reader);
@@ -191,5 +193,3 @@ function checksumOf(bytes: Uint8Array, end: number): Uint32Array {
   xxh64Bytes(bytes, 0, end, lanes);
   return lanes;
 }
-
-const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ');

@@ -1,5 +1,5 @@
 /** Controlled experiments, after "ChAP: Chaos Automation Platform" (Netflix Technology Blog, 2017). */
-import { type OptionNames, resolveOptions } from '@dsys/codec';
+import { abortable, type OptionNames, resolveOptions } from '@dsys/codec';
 import { Budget } from '../budget.js';
 import type { Cluster } from '../cluster-types.js';
 import { messageOf } from '../errors.js';
@@ -8,7 +8,7 @@ import type { ExperimentOptions, ExperimentResult, InstanceStats } from '../run-
 import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from '../validation.js';
 import { requireSuccess } from '../workloads/results.js';
 import { RUN_OPTION_NAMES, Run } from './run.js';
-import { abortable, sleep, until, withTimeout } from './waiting.js';
+import { sleep, until, withTimeout } from './waiting.js';
 
 const NAMES: OptionNames<ExperimentOptions> = {
   ...RUN_OPTION_NAMES,

@@ -5,11 +5,12 @@
  *
  * Each client may use another node, so recovery and the final read must succeed through every client.
  */
+import { abortable } from '@dsys/codec';
 import { ChaosError } from '../errors.js';
 import type { Findings, Workload, WorkloadClient } from '../workloads/types.js';
 import type { Recorder } from './recorder.js';
 import type { Run } from './run.js';
-import { abortable, sleep } from './waiting.js';
+import { sleep } from './waiting.js';
 
 const RETRY_MS = 100;
 const MIN_RECOVERY_STEPS = 50;

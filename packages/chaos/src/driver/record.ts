@@ -1,6 +1,6 @@
 /** Records a run: its options, the context of its schedule, and its verdict. */
 import { randomInt } from 'node:crypto';
-import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
+import { abortable, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
 import type { Cluster } from '../cluster-types.js';
 import type { RecordOptions, RecordResult } from '../run-types.js';
@@ -11,7 +11,7 @@ import { Holds } from './holds.js';
 import { Phases } from './phases.js';
 import { Recorder } from './recorder.js';
 import { RUN_OPTION_NAMES, Run } from './run.js';
-import { abortable, sleep, until } from './waiting.js';
+import { sleep, until } from './waiting.js';
 
 const NAMES: OptionNames<RecordOptions> = {
   ...RUN_OPTION_NAMES,

@@ -1,5 +1,7 @@
 /** Timeouts, polling and progress reports. */
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { abortable } from '@dsys/codec';
 import { ChaosError, messageOf } from '../errors.js';
 
 const POLL_MS = 20;
@@ -10,18 +12,6 @@ const PROGRESS_MS = 2000;
 /** Waits, or rejects with the signal's reason. */
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(ms, undefined, { signal }).catch((error) => Promise.reject(signal?.reason ?? error));
-}
-
-/** Waits for `result`, or rejects with the signal's reason. */
-export function abortable<T>(result: T, signal: AbortSignal): Promise<Awaited<T>> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason);
-    if (signal.aborted) abort();
-    signal.addEventListener('abort', abort);
-    Promise.resolve(result)
-      .finally(() => signal.removeEventListener('abort', abort))
-      .then(resolve, reject);
-  });
 }
 
 /** Runs `work`, and rejects on a timeout or an abort, even if `work` ignores the signal that it receives. */

@@ -1,4 +1,5 @@
 import { BrandedError } from '../branded-error.js';
+import { spacedHex } from '../spaced-hex.js';
 import type { CheckOptions } from './codec-under-test.js';
 
 /** The details of a `CodecLawBroken`. */
@@ -53,6 +54,6 @@ export class CodecLawBroken extends BrandedError {
 
 /** Shows the first bytes in hexadecimal, and the count if there are more. */
 export function toHex(bytes: Uint8Array): string {
-  const shown = Array.from(bytes.subarray(0, 256), (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+  const shown = spacedHex(bytes.subarray(0, 256));
   return bytes.length > 256 ? `${shown} … (${bytes.length} bytes)` : shown || 'none';
 }

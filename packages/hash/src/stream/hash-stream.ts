@@ -1,3 +1,4 @@
+import { abortable } from '../abortable.js';
 import { withCode } from '../errors.js';
 import { isUint8Array } from '../keys/is-uint8-array.js';
 import { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.js';
@@ -95,7 +96,7 @@ async function consume<T>(
   try {
     signal?.throwIfAborted();
     for (;;) {
-      const { done, value } = await orAborted(source.next(), signal);
+      const { done, value } = await abortable(source.next(), signal);
       if (done === true) return hasher.digest();
       if (!isUint8Array(value)) {
         const hint = typeof value === 'string' ? '; pipe text through a TextEncoderStream first' : '';
@@ -149,14 +150,3 @@ interface Destroyable {
 
 /** Ignores errors from closing the source, because the caller receives the original error. */
 const ignore = (): undefined => undefined;
-
-/** Settles like `promise`, but rejects as soon as the signal is aborted. Removes its abort listener afterwards. */
-function orAborted<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return promise;
-  return new Promise<T>((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    signal.addEventListener('abort', onAbort, { once: true });
-    if (signal.aborted) onAbort();
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
-}

@@ -107,7 +107,7 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
 
 /** Writes the line of the manifest. */
 export function manifestLine({ logId, segmentBytes }: Manifest): string {
-  const id = [...logId].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  const id = Buffer.from(logId).toString('hex');
   const line = `dsys-wal ${FORMAT_VERSION} ${id} ${segmentBytes}`;
   return `${line} ${checksum(line)}\n`;
 }

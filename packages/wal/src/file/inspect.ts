@@ -61,7 +61,7 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
   if (contents?.manifest == null) throw new WalError('log-missing', `there is no log in ${path}`);
 
   const { manifest, segments, spares } = contents;
-  const logId = [...manifest.logId].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  const logId = Buffer.from(manifest.logId).toString('hex');
   yield {
     type: 'log',
     folder: path,

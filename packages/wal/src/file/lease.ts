@@ -28,6 +28,7 @@
  * - Monotonic clocks run at about the same rate. They need not agree, but that of a suspended machine may stand still.
  * - Every process follows these rules. Releases up to 0.5 neither renew nor watch a lock.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { WalError } from '../errors.js';
 import { errorCode, type FileSystem, readEntireFile } from './filesystem.js';
 
@@ -51,7 +52,7 @@ export interface LeaseClock {
 
 export const systemClock: LeaseClock = {
   now: () => performance.now(),
-  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  sleep,
   every(ms, callback) {
     const timer = setInterval(callback, ms).unref();
     return () => clearInterval(timer);

@@ -1,4 +1,4 @@
-import { BrandedError } from '@dsys/codec';
+import { BrandedError, spacedHex } from '@dsys/codec';
 import type { Storage } from '../storage.js';
 
 /**
@@ -75,7 +75,7 @@ export async function loaded(storage: Storage): Promise<string[]> {
 
 /** How `loaded` shows a record. */
 export function shown(position: number, bytes: Uint8Array): string {
-  return `${position}: ${Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
+  return `${position}: ${spacedHex(bytes)}`;
 }
 
 /** Returns the `code` of the error that a promise rejects with, or its name; `null` when the promise resolves. */

@@ -16,7 +16,16 @@
  * Redis switches to the dense encoding if a value exceeds 32 or the string exceeds 3,000 bytes
  * (`hll-sparse-max-bytes`).
  */
-import { ByteReader, ByteWriter, readFixedBytes, readU8, writeFixedBytes, writeU8, writeU32 } from '@dsys/codec';
+import {
+  ByteReader,
+  ByteWriter,
+  readFixedBytes,
+  readU8,
+  spacedHex,
+  writeFixedBytes,
+  writeU8,
+  writeU32,
+} from '@dsys/codec';
 import { checkRanks } from '../../formats/binary.js';
 import { Registers, registerBytes } from '../../hyperloglog/registers.js';
 import { MAX_RANK, PRECISION } from './murmur.js';
@@ -46,7 +55,7 @@ export function readHyll(bytes: Uint8Array): Hyll {
   const reader = new ByteReader(bytes);
   const magic = readFixedBytes(reader, 'magic', 4);
   if (MAGIC.some((byte, i) => magic[i] !== byte)) {
-    throw reader.invalid('magic', '"HYLL"', hex(magic), 'decode-not-an-envelope');
+    throw reader.invalid('magic', '"HYLL"', spacedHex(magic), 'decode-not-an-envelope');
   }
 
   const encoding = readU8(reader, 'encoding');
@@ -138,5 +147,3 @@ function writeRuns(writer: ByteWriter, registers: Registers): boolean {
   }
   return true;
 }
-
-const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ');
