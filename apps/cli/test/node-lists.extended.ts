@@ -242,11 +242,6 @@ test('rejects too many nodes before building the ring, and suggests a point coun
   );
 });
 
-test('warns about zones that differ only in a trailing space', async () => {
-  const nodes = file('zones.json', '[{"id":"a","zone":"east "},{"id":"b","zone":"east"}]');
-  expect((await dsys(['ring', 'ownership', '--nodes', nodes])).err).toContain('"east " and "east" are two zones');
-});
-
 test('rejects a weight whose comma may separate thousands', async () => {
   const nodes = file('thousands.csv', 'id;weight\na;1\nb;1,500\n');
   expect(await dsys(['ring', 'ownership', '--nodes', nodes])).toMatchObject({

@@ -8,13 +8,14 @@ import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
 import { type Column, count, percent, plural, table } from '../../shared/table.js';
 import { type Moves, sampledMoves } from './moves.js';
 import { nodesOption, readNodes } from './nodes.js';
-import { type Placed, placeByName, warn } from './placements.js';
+import { type Placed, placeByName, warn, weightUnitOption } from './placements.js';
 
 interface Options extends KeyOptions {
   readonly a: string;
   readonly b: string;
   readonly nodes: string;
   readonly points?: number | undefined;
+  readonly weightUnit?: number | undefined;
 }
 
 /** `dsys ring compare`: checks whether two clients agree. */
@@ -32,6 +33,7 @@ export const compareCommand: CommandSpec<Options> = {
     new Option('--b <name>', 'the dialect or strategy to compare with').default('dsys'),
     nodesOption(),
     integerOption('--points <n>', 'virtual nodes per unit of weight, if the dialect allows a choice', 1, 65_536),
+    weightUnitOption(),
     ...keyOptions(),
   ],
   json: 'one JSON object: kind "dsys-ring-comparison"',
@@ -48,8 +50,8 @@ export const compareCommand: CommandSpec<Options> = {
   ],
   async run(context, options) {
     const list = await readNodes(context, '--nodes', options.nodes);
-    const a = placeByName(list, options.a, options.points);
-    const b = placeByName(list, options.b, options.points);
+    const a = placeByName(list, options.a, options);
+    const b = placeByName(list, options.b, options);
     warn(context, a, b);
 
     const source = await openKeys(context, options);

@@ -61,8 +61,22 @@ export class Listing {
       if (guess !== undefined) throw this.#fail(`${problem}. ${guess.message}`, guess.hint);
       throw this.#fail(problem, 'Remove the duplicate. To give a node more keys, write a weight after its id.');
     }
+    this.#checkTrimmed(where, node);
     this.#places.set(node.id, where);
     this.#nodes.push(node);
+  }
+
+  /** Every placement refuses such a name too, but cannot say where it is. */
+  #checkTrimmed(where: string, node: ListedNode): void {
+    if (node.allowWhitespace === true) return;
+    for (const field of ['id', 'zone'] as const) {
+      const name = node[field];
+      if (typeof name !== 'string' || name === name.trim()) continue;
+      throw this.#fail(
+        `${where}: the ${field} "${showText(name)}" begins or ends with whitespace`,
+        'Remove it. If data is already placed by this name, list the nodes as JSON, and give this one "allowWhitespace": true.',
+      );
+    }
   }
 
   /**

@@ -78,12 +78,7 @@ function identified(where: string, item: object, fail: Fail): ListedNode {
 
 function ringOfJson(source: string, snapshot: RingJson): StoredRing {
   try {
-    const ring = Ring.from(snapshot, { dialect: dialectOf(String(snapshot.dialect)) });
-    return {
-      nodes: ring.members,
-      reading: STORED,
-      snapshot: { dialect: snapshot.dialect, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
-    };
+    return storedRing(Ring.from(snapshot, { dialect: dialectOf(String(snapshot.dialect)) }), snapshot.dialect);
   } catch (error) {
     throw inputError(`${source}: this is not the JSON of a ring: ${(error as Error).message}`, WRITE_AGAIN);
   }
@@ -114,11 +109,15 @@ export function ringOfBytes(source: string, bytes: Uint8Array, dialect: string |
   }
 
   function restored(name: string): StoredRing {
-    const ring = Ring.from(bytes, { dialect: dialectOf(name) });
-    return {
-      nodes: ring.members,
-      reading: STORED,
-      snapshot: { dialect: name, pointsPerNode: ring.pointsPerNode, weightUnit: ring.weightUnit },
-    };
+    return storedRing(Ring.from(bytes, { dialect: dialectOf(name) }), name);
   }
+}
+
+/** The commands build the ring again from its nodes, which must succeed whatever names it was stored with. */
+function storedRing({ members, pointsPerNode, weightUnit }: Ring, dialect: string): StoredRing {
+  return {
+    nodes: members.map((member) => ({ ...member, allowWhitespace: true })),
+    reading: STORED,
+    snapshot: { dialect, pointsPerNode, weightUnit },
+  };
 }

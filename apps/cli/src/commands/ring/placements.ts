@@ -1,4 +1,5 @@
 import {
+  type BadOption,
   Jump,
   JumpBack,
   type Key,
@@ -8,6 +9,7 @@ import {
   Rendezvous,
   Ring,
   type RingDialect,
+  type RingOptions,
 } from '@dsys/hashring';
 import {
   EnvoyMaglev,
@@ -49,9 +51,7 @@ export const placementOptions = (): Option[] =>
       1,
       65_536,
     ),
-    new Option('--weight-unit <weight>', 'weight that gets --points virtual nodes (default: 1)').argParser((text) =>
-      weightOf(usageError, '--weight-unit', text, 'Pass a typical weight of your nodes.'),
-    ),
+    weightUnitOption(),
     new Option('--strategy <name>', 'placement algorithm').choices(Object.keys(STRATEGIES)).default('ring'),
     integerOption(
       '--table-size <n>',
@@ -60,6 +60,11 @@ export const placementOptions = (): Option[] =>
       5_000_011,
     ),
   ]);
+
+export const weightUnitOption = (): Option =>
+  new Option('--weight-unit <weight>', 'weight that gets --points virtual nodes (default: 1)').argParser((text) =>
+    weightOf(usageError, '--weight-unit', text, 'Pass a typical weight of your nodes.'),
+  );
 
 export type StrategyName =
   | 'ring'
@@ -152,10 +157,10 @@ function chooseForProxy({ proxy, nodes }: NodeList, strategy: StrategyName, opti
 }
 
 /**
- * Builds a placement from a name as `compare` accepts it: a strategy, or a dialect with options. `points` is used if
- * the dialect allows a choice.
+ * Builds a placement from a name as `compare` accepts it: a strategy, or a dialect with options. `points` and
+ * `weightUnit` are used if the dialect allows a choice.
  */
-export function placeByName(list: NodeList, name: string, points: number | undefined): Placed {
+export function placeByName(list: NodeList, name: string, { points, weightUnit }: PlacementOptions): Placed {
   // Comparing a proxy with another placement is the purpose of the command, so that needs no warning.
   const plain = { ...list, proxy: undefined };
   if (name !== 'ring' && Object.hasOwn(STRATEGIES, name)) return place(plain, { strategy: name as StrategyName });
@@ -165,6 +170,7 @@ export function placeByName(list: NodeList, name: string, points: number | undef
   return place(parsed.name === list.proxy?.program ? list : plain, {
     dialect: name,
     points: min < max ? points : undefined,
+    weightUnit: parsed.dialect.name === dialectOf('dsys').name ? weightUnit : undefined,
   });
 }
 
@@ -197,7 +203,7 @@ const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], o
     }
 
     checkPointCount(nodes, dialect, points, weightUnit);
-    const ring = Ring.of(nodes, { dialect, pointsPerNode: points, weightUnit });
+    const ring = ringOf(nodes, { dialect, pointsPerNode: points, weightUnit });
     return { placement: ring, shares: ring.ownership().nodes.map(({ share }) => share) };
   },
   rendezvous: (nodes) => ({ placement: Rendezvous.of(nodes) }),
@@ -218,6 +224,22 @@ const STRATEGIES: Readonly<Record<StrategyName, (nodes: readonly ListedNode[], o
   },
   kafka: (nodes) => ({ placement: KafkaPartitions.of(numbered(nodes)) as Placement<ListedNode> }),
 };
+
+/** Builds a ring. If the weights need a `weightUnit`, the error names the option of the command instead. */
+function ringOf(nodes: readonly ListedNode[], options: RingOptions): Ring<ListedNode> {
+  try {
+    return Ring.of(nodes, options);
+  } catch (error) {
+    if (options.weightUnit !== undefined || (error as Partial<BadOption>).option !== 'weightUnit') throw error;
+
+    const mean = nodes.reduce((sum, { weight = 1 }) => sum + weight, 0) / nodes.length;
+    const typical = Number(mean.toPrecision(4));
+    throw inputError(
+      `weights of about ${typical} unbalance the ring without --weight-unit`,
+      `Pass the weightUnit of your programs: --weight-unit ${typical} for a new ring, or --weight-unit 1 if data was placed without one.`,
+    );
+  }
+}
 
 /**
  * Throws an input error if the ring would exceed the point limit. This check runs first because generating the points
@@ -252,7 +274,7 @@ const MAX_POINTS = 2 ** 23;
  * rounding, from a sample of nodes with weight 1.
  */
 function minPointsOf(nodes: readonly ListedNode[], dialect: RingDialect): number {
-  const some = nodes.slice(0, 1_000).map(({ id }) => ({ id }));
+  const some = nodes.slice(0, 1_000).map(({ id, allowWhitespace }) => ({ id, allowWhitespace }));
   if (some.length === nodes.length) return 0;
   return (Ring.of(some, { dialect }).pointCount / some.length - MAX_ROUNDED_POINTS) * nodes.length;
 }
