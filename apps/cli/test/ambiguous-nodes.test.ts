@@ -10,22 +10,36 @@ async function read(list: string): Promise<{ nodes: string[]; err: string }> {
 }
 
 test.each([
-  ['Endpoint\na.example:6379\nb.example:6379\n', 'stdin:1: "Endpoint" was read as a node, but may be a title'],
-  ['ip\n192.0.2.1\n192.0.2.2\n', '"ip" was read as a node'],
-  ['Servers\nAlpha\nBeta\n', '"Servers" was read as a node'],
-  ['host_names\nalpha\nbeta\n', '"host_names" was read as a node'],
-  ['Production\nalpha\nbeta\n', '"Production" was read as a node'],
-  ['caches\nweb1,2\nweb2,1\n', '"caches" was read as a node'],
-  ['eu1\na.example\nb.example\n', '"eu1" was read as a node'],
-  ['web-a,80\nweb-b,443\n', 'stdin:1: 80 was read as the weight of "web-a", but may be its port'],
-  ['web-a 1\nweb-b 11211 2\n', 'stdin:2: 11211 was read as the weight'],
-  ['2001:db8::1;6379\n', '6379 was read as the weight'],
-  ['[caches]\ncache[01:08].example\nspare\n', 'stdin:2: "cache[01:08].example" was read as one node'],
-  ...['web[1-8]', 'web[a:f]', 'web{1..8}', 'web*', '10.0.0.1-8', '10.0.0.0/29'].map((id) => [id, 'may be a range']),
-])('the list %j causes one warning', async (list, message) => {
-  const { err } = await read(list);
-  expect(err).toContain(message);
-  expect(err).toMatch(/^dsys: .*\n {6}.* dsys ring nodes shows how a list is read\.\n$/);
+  ['Endpoint\na.example:6379\nb.example:6379\n', 'stdin:1: "Endpoint" may be a title or a node'],
+  ['ip\n192.0.2.1\n192.0.2.2\n', '"ip" may be a title'],
+  ['Servers\nAlpha\nBeta\n', '"Servers" may be a title'],
+  ['host_names\nalpha\nbeta\n', '"host_names" may be a title'],
+  ['Production\nalpha\nbeta\n', '"Production" may be a title'],
+  ['caches\nweb1,2\nweb2,1\n', '"caches" may be a title'],
+  ['eu1\na.example\nb.example\n', '"eu1" may be a title'],
+  ['Server list\ncache-1\t2\ncache-2\t1\n', 'stdin:1: "Server list" may be a title or a header'],
+  ['Server list\ncache-1 2\ncache-2 1\n', '"Server list" may be a title or a header'],
+  ['Machine,Role\nalpha,server\nbeta,db\n', 'stdin:2: "alpha,server" may be a node, or a header'],
+  ['Machine,Role\nweb1,server\nweb2,db\n', 'stdin:1: this line looks like a header'],
+  ['web-a,80\nweb-b,443\n', 'stdin:1: 80 may be the weight of "web-a", or its port'],
+  ['web-a 1\nweb-b 11211 2\n', 'stdin:2: 11211 may be the weight'],
+  ['2001:db8::1;6379\n', '6379 may be the weight'],
+  ['host,Weight (GB)\na,2\n', 'stdin:1: the column "Weight (GB)" may have the weights'],
+  ['host,Availability Zone\na,east\n', 'the column "Availability Zone" may have the zones'],
+  ['host,redis_port\na,6379\n', 'the column "redis_port" may have the ports'],
+  ['id,weight\na,1,5\n', 'stdin:2: "5" is in a column that the header does not name'],
+  ['id weight zone\na 1 us east\n', 'stdin:2: "east" is in a column that the header does not name'],
+  ['cache-1|2\ncache-2|1\n', 'stdin:1: the id "cache-1|2" has a | in it'],
+  ['1,cache-1\n', 'stdin:1: "1,cache-1" may be 2 nodes, or one row of a table'],
+  ['cache-1,east,2\n', 'may be 3 nodes, or one row of a table'],
+  ['a 1 East\nb 1 east\n', '"East" and "east" look alike, but would be two zones'],
+  ['a.example\na.example.\n', 'look alike, but would be two nodes'],
+  ['[caches]\ncache[01:08].example\nspare\n', 'stdin:2: "cache[01:08].example" may be one node'],
+  ...['web[1-8]', 'web[a:f]', 'web{1..8}', 'web*', '10.0.0.1-8', '10.0.0.0/29'].map((id) => [id, 'a range of nodes']),
+])('the ambiguous list %j is refused with its cause and a remedy', async (stdin, message) => {
+  const { code, out, err } = await dsys('ring nodes --nodes -', { stdin });
+  expect([code, out, err]).toEqual([3, '', expect.stringContaining(message)]);
+  expect(err).toMatch(/^dsys: .*\n {6}\S.*\n$/);
 });
 
 test.each([
@@ -34,6 +48,9 @@ test.each([
   ['host,port\nweb-a,80\n', ['web-a:80 1']],
   ['id,weight\nweb-a,80\n', ['web-a 80']],
   ['host port\nweb-a 80\n', ['web-a:80 1']],
+  ['# Server list\na 2\n', ['a 2']],
+  ['host,notes,weight\na,"1,5",2\n', ['a 2']],
+  ['Name  Notes\na     in use\n', ['a 1']],
   ['["cache[01:08]"]', ['cache[01:08] 1']],
 ])('the list %j follows a hint, and is read as meant without a warning', async (list, nodes) => {
   expect(await read(list)).toEqual({ nodes, err: '' });
@@ -74,7 +91,7 @@ test.each([
   ];
   expect(await read(rows.join('\r\n'))).toEqual({
     nodes: ['a 2', 'b 1'],
-    err: expect.stringContaining('skipped "sep=" above the header'),
+    err: '',
   });
 });
 
@@ -96,10 +113,10 @@ test.each([
 });
 
 test.each(['ownership', 'explain key', 'plan --add c', 'compare --a dsys --b dsys'])(
-  'ring %s warns too, and succeeds',
+  'ring %s refuses an ambiguous list too',
   async (command) => {
-    const { code, err } = await dsys(`ring ${command} --nodes a[1-3],b`);
-    expect([code, err]).toEqual([0, expect.stringContaining('--nodes: "a[1-3]" was read as one node')]);
+    const { code, err } = await dsys(`ring ${command} --nodes -`, { stdin: 'a[1-3],b' });
+    expect([code, err]).toEqual([3, expect.stringContaining('stdin:1: "a[1-3]" may be one node')]);
   },
 );
 
@@ -123,7 +140,7 @@ test.each([
   ['["a"]', { format: 'a JSON array', nodes: [{ id: 'a', weight: 1, zone: '', from: 'stdin: node 1' }] }],
   ['server a:80;', { format: 'a server group of nginx' }],
   ['name,host,port\na,b,1', { ignored: ['the column "host"', 'the column "port"'], nodes: [{ id: 'a' }] }],
-  ['ip\na*', { warnings: [{ kind: 'title' }, { kind: 'range' }] }],
+  ['["a", "A"]', { warnings: [{ kind: 'spelling', message: 'stdin: "a" and "A" are two nodes' }] }],
   [JSON.stringify(Ring.of(['a'])), { format: 'a stored ring', nodes: [{ id: 'a', from: 'stdin' }] }],
 ])('ring nodes --json describes %j', async (stdin, expected) => {
   const { out } = await dsys('ring nodes --json --nodes -', { stdin });
@@ -161,7 +178,7 @@ test.each([
   ['Server list;;\n', ';', '"Server list"'],
   ['Server list;;01.05.2026\n', ';', '"Server list;;01.05.2026"'],
   ['Server list\n', ',', '"Server list"'],
-  ['Cache servers in May,,\nExported on,2026-05-01,\n', ',', '"Cache servers in May", "Exported on,2026-05-01"'],
+  ['Cache servers in May,,\nExported on,2026-05-01,\n', ',', '"Exported on,2026-05-01"'],
   ['Report: caches; all zones,,\n', ',', '"Report: caches; all zones"'],
   ['"Caches, May"\n', ';', '"Caches, May"'],
   ['sep=;\n;Cache servers;\n;;\n', ';', '"Cache servers"'],
@@ -169,11 +186,10 @@ test.each([
   ['"sep=;"\nCache servers\n', ';', '"Cache servers"'],
   ['Cache servers\t\t\n\t\t\n', '\t', '"Cache servers"'],
   ['Cache servers in May\n\n', ' ', '"Cache servers in May"'],
-])('the title %j above a header with the separator %j is skipped with a warning', async (title, separator, quoted) => {
-  expect(await read(title + TABLE.replaceAll(',', separator))).toEqual({
-    nodes: ['a 1', 'b 2'],
-    err: expect.stringContaining(`skipped ${quoted} above the header`),
-  });
+])('the title %j above a header with the separator %j is skipped', async (title, separator, quoted) => {
+  const stdin = title + TABLE.replaceAll(',', separator);
+  expect(await read(stdin)).toEqual({ nodes: ['a 1', 'b 2'], err: '' });
+  expect((await dsys('ring nodes --nodes -', { stdin })).out).toContain(`ignored: the title ${quoted} at`);
 });
 
 test.each([
@@ -186,7 +202,7 @@ test.each([
 ])('the title "Server list;;" above the table %j is not read as a line of nginx', async (table) => {
   expect(await read(`Server list;;\n${table}\n`)).toEqual({
     nodes: ['a 1', 'b 1'],
-    err: expect.stringContaining('skipped "Server list" above the header'),
+    err: '',
   });
 });
 
@@ -227,12 +243,12 @@ test.each([
   expect(err).toContain(message);
 });
 
-test('a title that is also a valid header stays the header, with a warning', async () => {
-  expect(await read('Node list\nname weight\na 2\n')).toEqual({
-    nodes: ['name 1', 'a 1'],
-    err: expect.stringContaining('stdin:2: "name weight" was read as a node, but may be a header below "Node list"'),
-  });
-});
+test.each(['Node list\nname weight\na 2\n', 'Server list\nid\tweight\na\t2\n'])(
+  'in %j, a title with the name of a column is skipped above the header',
+  async (list) => {
+    expect(await read(list)).toEqual({ nodes: ['a 2'], err: '' });
+  },
+);
 
 test.each([
   ['Server name;Host;Port;Notes\nweb1;a;80;old\nweb2;b;80;\n', ['a:80 1', 'b:80 1']],
@@ -256,7 +272,6 @@ test.each([
   ['Server name,Role\nweb1,server', 'web1 1'],
   ['Servers,\nServer name,Weight\na,2', 'a 2'],
   ['Server name,Host,Port\nweb1,a,80', 'a:80 1'],
-  ['IP address,prod\nname,notes\na,old', 'a 1'],
 ])('the table %j has the node %s, with any separator', async (table, node) => {
   for (const separator of ',;\t') {
     expect((await read(table.replaceAll(',', separator))).nodes, separator).toEqual([node]);
@@ -266,10 +281,11 @@ test.each([
 test.each([
   ['Machine,Capacity\na,1\n', /stdin:1: this line looks like a header.*known names are id, .*host/s],
   ['Machine,Role\nweb1,server\n', /looks like a header/],
-  ['Node name,Node weight\na,2\n', /looks like a header/],
-  ['NodeId,NodeWeight\na,2\n', /looks like a header/],
+  ['Node name,Node weight\na,2\n', /"Node weight" may have the weights/],
+  ['NodeId,NodeWeight\na,2\n', /"NodeWeight" may have the weights/],
   ['IPv4 address,Port\n10.0.0.1,80\n', /looks like a header/],
-  ['Host name,prod\na,2,east\n', /looks like a header/],
+  ['Host name,prod\na,2,east\n', /the header does not name/],
+  ['IP address,prod\nname,notes\na,old\n', /may be a node, or a header/],
   ['IP Address\n10.0.0.1\n', /Put # before a title/],
   ['Server list;;\na;1;\nb;2;\n', /"Server list" has a space/],
   ['server a:80;\nid;weight\nb;1\n', /"server a:80" is above the header/],

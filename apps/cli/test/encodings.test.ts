@@ -9,7 +9,6 @@ const ENCODINGS = Object.entries({
   'UTF-8 with a mark': (text: string) => Buffer.from(`\ufeff${text}`),
   'UTF-16LE': (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le'),
   'UTF-16BE': (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-  'UTF-16 without a mark': (text: string) => Buffer.from(text, 'utf16le'),
 });
 
 const seeds = [1, 2, 3, 4].map((digit) => `${digit}`.repeat(64));
@@ -30,6 +29,9 @@ test.each(ENCODINGS)('a PEM file in %s is converted to UTF-8', (_, encode) => {
   expect(readPemFiles({ ca: file('ca.crt', encode(pem)) }, [])).toEqual({ ca: Buffer.from(pem) });
 });
 
-test('a small file that is not text is refused with its format', () => {
-  expect(() => readPemFiles({ ca: file('ca.zip', 'PK\x03\x04') }, [])).toThrow('is a ZIP archive');
+test.each([
+  ['a ZIP archive', Buffer.from('PK\x03\x04\x14\0')],
+  ['UTF-16 without a mark', Buffer.from('-----BEGIN', 'utf16le')],
+])('a small file that is %s is refused', (_, bytes) => {
+  expect(() => readPemFiles({ ca: file('ca.crt', bytes) }, [])).toThrow('ca.crt has a NUL byte');
 });

@@ -65,7 +65,7 @@ test('for scripts, the name of a node is never cut short', async () => {
 
 test('preserves non-UTF-8 keys, and escapes them on a terminal', async () => {
   const bytes = Buffer.from([0x66, 0xff, 0x6f]);
-  const { out } = await dsys('ring explain --nodes a,b --json', { stdin: bytes });
+  const { out } = await dsys('ring explain --nodes a,b --json --key-type bytes', { stdin: bytes });
   expect(JSON.parse(out)).toMatchObject({ key: 'f\ufffdo', keyHex: '66ff6f', owner: Ring.of(['a', 'b']).owner(bytes) });
   const escaped = await dsys('ring explain --nodes a,b --next 0', { stdin: 'red\u001b[31m\n' });
   expect(escaped.out).toMatch(/^red\\u\{1b\}\[31m\t/);

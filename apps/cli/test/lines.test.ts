@@ -85,10 +85,20 @@ test('strips a byte order mark between concatenated files', async () => {
   expect(await linesOf([Buffer.from('\ufeffa\n\ufeffb\n')])).toEqual(['a', 'b']);
 });
 
-test('keeps a carriage return inside a line, and warns', async () => {
-  const reader = new LineReader('keys.txt');
-  expect(await linesOf([bytes('x\na\rb\n')], reader)).toEqual(['x', 'a\rb']);
-  expect(reader.remark).toBe('keys.txt:2: a carriage return within the line was taken as part of it');
+test.each([
+  ['a\rb', 'a carriage return'],
+  ['a\0b', 'a NUL byte'],
+  ['a\xef\xbb\xbfb', 'a byte order mark'],
+  ['Jos\xe9', 'not in UTF-8'],
+  ['\xc3', 'not in UTF-8'],
+])('the key %j is refused as text and kept as bytes, wherever the stream is cut', async (key, cause) => {
+  const text = bytes(`\xc3\xa9\n${key}\n\xc3\xa9\n`);
+  const reader = (content: 'utf-8' | 'bytes') => new LineReader('keys.txt', 10, { content, areKeys: true });
+  for (let cut = 0; cut <= text.length; cut++) {
+    const chunks = [text.subarray(0, cut), text.subarray(cut)];
+    await expect(linesOf(chunks, reader('utf-8'))).rejects.toThrow(new RegExp(`^keys.txt:2: .*${cause}`));
+    expect(await linesOf(chunks, reader('bytes'))).toEqual(['\xc3\xa9', key, '\xc3\xa9']);
+  }
 });
 
 test('lines that end in carriage returns alone are lines, wherever the stream is cut', async () => {
@@ -106,7 +116,6 @@ test('lines that end in carriage returns alone are lines, wherever the stream is
     '8901',
     'ab',
   ]);
-  expect(reader.remark).toBeUndefined();
 });
 
 test('strips doubled carriage returns and a trailing DOS ^Z', async () => {

@@ -41,23 +41,38 @@ test('a history that is missing does not keep the others from being checked', as
   expect(err).toContain('there is no file');
 });
 
-test('warns about NUL-terminated keys from find -print0', async () => {
-  const { err } = await dsys('distinct', { stdin: 'a file\0another\0' });
-  expect(err).toContain(
-    "stdin:1: a NUL within the line was taken as part of it; do NULs end the keys (tr '\\0' '\\n')",
-  );
+test('NUL-terminated keys from find -print0 are refused with a command that converts them', async () => {
+  const { code, err } = await dsys('distinct', { stdin: 'a file\0another\0' });
+  expect([code, err]).toEqual([3, expect.stringContaining("tr '\\0' '\\n'")]);
 });
 
 test('a list with spaces after its commas gets a hint', async () => {
   expect((await dsys('ring ownership --nodes a, b, c')).err).toContain('Write a list without spaces: a,b,c.');
 });
 
-test('warns about a repeated option', async () => {
-  const [one, two] = [file('one.txt', 'a\nb\n'), file('two.txt', 'c\n')];
-  const { code, out, err } = await dsys(['distinct', '--keys', one, '--keys', two]);
-  expect([code, err]).toEqual([0, 'dsys: --keys is given more than once: the last one counts\n']);
-  expect(out).toContain('1 different line ');
-  expect((await dsys('ring plan --nodes a,b --remove a --remove b --add c')).err).toBe('');
+test.each([
+  ['distinct --keys a.txt --keys b.txt', '--keys'],
+  ['distinct --precision 10 --precision 12', '--precision'],
+  ['top -n 1 --number 2', '--number'],
+  ['bloom build --out a --rate 0.1 --rate 0.2', '--rate'],
+  ['ring ownership --nodes a --strategy jump --strategy ring', '--strategy'],
+  ['ring plan --before a --nodes b --add c', '--nodes'],
+])('%s is a usage error, because the option takes one value', async (call, option) => {
+  const { code, out, err } = await dsys(call);
+  expect([code, out, err]).toEqual([2, '', expect.stringContaining(`${option} is given more than once`)]);
+});
+
+test.each([
+  ['--add d --add e', '--add d,e'],
+  ['--remove a --remove b', '--remove a,b'],
+  ['--reweight a=2 --reweight b=3', '--reweight a=2,b=3'],
+])('ring plan %s is the same as %s', async (repeated, listed) => {
+  const plan = (change: string) => dsys(`ring plan --nodes a,b,c --points 8 ${change}`);
+  expect(await plan(repeated)).toEqual({ code: 0, out: (await plan(listed)).out, err: '' });
+});
+
+test.each(['--add d --add d', '--reweight a=2 --reweight a=3'])('ring plan %s is a usage error', async (change) => {
+  expect((await dsys(`ring plan --nodes a,b,c ${change}`)).code).toBe(2);
 });
 
 test('spaces around a weight are not part of the id', async () => {
@@ -84,9 +99,13 @@ test('detects a sketch that was saved as text', async () => {
     );
 });
 
-test('identifies an archive passed as a sketch', async () => {
-  const path = file('sketches.xz', Buffer.from('fd377a585a000004', 'hex'));
-  expect((await dsys(['explain', path])).err).toContain('xz -dc');
+test.each([
+  ['distinct', 'a\nb\n', 'dsys distinct --keys'],
+  ['distinct', 'a\nb\n', 'dsys explain'],
+  ['distinct --keys', '\x1f\x8b\x08\0', 'gzip -t'],
+])('%s with the content %j suggests %s with a quoted file name', async (call, content, suggestion) => {
+  const path = file('cost $& (1).txt', Buffer.from(content, 'latin1'));
+  expect((await dsys([...call.split(' '), path])).err).toContain(`${suggestion} '${path}'`);
 });
 
 test.each(['raft', 'paxos', 'quorum', 'kv'])(

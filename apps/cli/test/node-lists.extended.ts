@@ -106,7 +106,7 @@ describe('the servers of a proxy have the ids that the proxy knows them by', () 
 test('rejects ambiguous input with its line, the value and a fix', async () => {
   const cases: readonly (readonly [text: string, message: string, hint: string])[] = [
     ['cache-1,east\ncache-2,west\n', 'odd.txt:1: the weight must be a number, got "east"', 'names the columns'],
-    ['1,2,3\n', 'odd.txt:1: "1,2,3" may be 3 nodes, or one with its weight', 'one node per line'],
+    ['1,2,3\n', 'odd.txt:1: "1,2,3" may be 3 nodes, or one row of a table', 'one node per line'],
     ['server\ncache-1\n', 'odd.txt:1: "server" may be the title of the column, or a node', 'Put # before'],
     ['id,wieght\na,2\n', 'odd.txt:1: there is no column "wieght"', 'Did you mean weight?'],
     ["'cache-1'\n", `odd.txt:1: the id "'cache-1'" has a quote in it`, 'as JSON'],
@@ -205,16 +205,6 @@ test('garbled text never causes an internal error', async () => {
     }),
     { numRuns: 200 },
   );
-});
-
-test('warns about look-alike zones and nodes', async () => {
-  const { code, err } = await dsys([
-    'ring',
-    'ownership',
-    '--nodes',
-    file('zones.txt', 'a 1 East\nb 1 east\nc 1 west\n'),
-  ]);
-  expect([code, err]).toEqual([0, expect.stringMatching(/^dsys: \S+zones\.txt: "East" and "east" are two zones\n$/)]);
 });
 
 test('JSON takes any id, and names a field that is misspelt', async () => {

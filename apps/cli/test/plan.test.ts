@@ -206,24 +206,25 @@ test('a plan warns if only some nodes have a zone, and not once a file names the
   });
   expect((await plan('c,d', zoned)).err).toContain('2 of 4 nodes, such as "c", have no zone');
   expect((await plan(zoned, file('added.txt', 'c 1 east\n'))).err).toBe('');
-  expect((await plan('a,b', 'c')).err).toMatch(/^dsys: --nodes: no node has a zone/);
+  expect(await plan('a,b', 'c')).toMatchObject({ code: 3, err: expect.stringContaining('no node has a zone') });
 });
 
 test.each([
-  ['Availability Zone', /^dsys: .*no node has a zone.*ignored: the column "Availability Zone"\n.*"zone".*\n$/],
-  ['Zone', /^$/],
-])('--spread zone warns once if the zones are in an ignored column: "%s"', async (title, warning) => {
+  ['Rack', 3, /^dsys: .*no node has a zone.*ignored: the column "Rack"\n.*"zone".*\n$/],
+  ['Zone', 0, /^$/],
+])('--spread zone with the zones in the column "%s" exits with %i', async (title, code, message) => {
   const nodes = file('titled.csv', `host,${title}\na,east\nb,west\nc,west\n`);
   const args = ['--nodes', nodes, '--remove', 'c', '--replicas', '2', '--spread', 'zone', '--points', '8'];
-  expect(await dsys(['ring', 'plan', ...args])).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
+  expect(await dsys(['ring', 'plan', ...args])).toMatchObject({ code, err: expect.stringMatching(message) });
 });
 
 test.each([
-  ['East', /"east" in .*lower\.txt and "East" in --add are two zones\n$/],
-  ['east', /^$/],
-  ['north', /^$/],
-])('--add warns if its zone differs from one in the list only in case: "%s"', async (zone, warning) => {
-  const [nodes, added] = [file('lower.txt', 'a 1 east\nb 1 west\n'), file('added.txt', `c 1 ${zone}\n`)];
+  ['c 1 East', 3, /"east" and "East" look alike/],
+  ['[{ "id": "c", "zone": "East" }]', 0, /"east" and "East" are two zones\n$/],
+  ['c 1 east', 0, /^$/],
+  ['c 1 north', 0, /^$/],
+])('adding %s to the zones east and west exits with %i', async (list, code, message) => {
+  const [nodes, added] = [file('lower.txt', 'a 1 east\nb 1 west\n'), file('added.txt', list)];
   const args = ['--nodes', nodes, '--add', added, '--replicas', '2', '--spread', 'zone', '--points', '8'];
-  expect(await dsys(['ring', 'plan', ...args])).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
+  expect(await dsys(['ring', 'plan', ...args])).toMatchObject({ code, err: expect.stringMatching(message) });
 });

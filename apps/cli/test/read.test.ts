@@ -1,4 +1,5 @@
 import { gzipSync } from 'node:zlib';
+import { BloomFilter } from '@dsys/bloom';
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
 import { dsys, file } from './dsys.js';
@@ -29,14 +30,6 @@ describe('a key list gives the same keys in every encoding', () => {
     const placed = await dsys(['ring', 'explain', '--nodes', 'a,b', '--keys', file('keys', bytes)]);
     expect(placed.out).toContain((await dsys('ring explain --nodes a,b', { stdin: KEYS })).out);
   });
-
-  test('detects UTF-16 without a byte order mark, and warns', async () => {
-    for (const bytes of [utf16(KEYS), swapped(KEYS)]) {
-      const { out, err } = await dsys(['distinct', '--keys', file('unmarked.txt', bytes)]);
-      expect(out).toMatch(/^3 different lines in 4 lines\n/);
-      expect(err).toMatch(/^dsys: \S+unmarked\.txt was read as UTF-16: every second byte is 0\n$/);
-    }
-  });
 });
 
 test('text of another script in UTF-16 is the same text, wherever the stream is cut', async () => {
@@ -53,32 +46,63 @@ test('text of another script in UTF-16 is the same text, wherever the stream is 
 });
 
 test.each([
-  ['zstd', '28b52ffd04000000', 'compressed by zstd', 'zstd -dc'],
-  ['bzip2', Buffer.from('BZh91AY&SY').toString('hex'), 'compressed by bzip2', 'bzip2 -dc'],
-  ['xz', 'fd377a585a000004', 'compressed by xz', 'xz -dc'],
-  ['Excel', '504b030414000600', 'a ZIP archive', 'CSV UTF-8'],
-  ['TextEdit', Buffer.from('{\\rtf1\\ansi').toString('hex'), 'a document in RTF', 'plain text'],
-  ['tar', Buffer.from(`${'keys.txt'.padEnd(257, '\0')}ustar`).toString('hex'), 'a tar archive', 'tar -xOf'],
-  ['UTF-32', 'fffe000061000000', 'text in UTF-32', 'iconv'],
-] as const)('a binary input is refused with its format and a remedy: %s', async (_, hex, what, remedy) => {
-  const path = file('odd', Buffer.from(hex, 'hex'));
-  for (const call of [
-    ['distinct', '--keys', path],
-    ['ring', 'ownership', '--nodes', path],
-  ]) {
-    const { code, out, err } = await dsys(call);
-    expect([code, out]).toEqual([3, '']);
-    expect(err).toContain(`odd is ${what}`);
-    expect(err.split('\n')[1]).toContain(remedy);
+  ['zstd', Buffer.from('28b52ffd04000000', 'hex')],
+  ['xz', Buffer.from('fd377a585a000004', 'hex')],
+  ['Excel', Buffer.from('504b030414000600', 'hex')],
+  ['tar', Buffer.from(`${'keys.txt'.padEnd(257, '\0')}ustar`)],
+  ['UTF-32', Buffer.from('fffe000061000000', 'hex')],
+  ['UTF-16LE without a mark', utf16(KEYS)],
+  ['UTF-16BE without a mark', swapped(KEYS)],
+] as const)('every reader of text refuses %s, with a remedy', async (_, bytes) => {
+  const path = file('odd', bytes);
+  for (const call of ['distinct --keys', 'ring ownership --nodes', 'check', 'trace']) {
+    const { code, out, err } = await dsys([...call.split(' '), path]);
+    expect([code, out, err], call).toEqual([3, '', expect.stringMatching(/has a NUL byte.*\n.*Unpack an archive/)]);
   }
 });
 
-test('rejects a sketch passed as --keys', async () => {
-  const path = file('web.hll', HyperLogLog.create().toBytes());
-  expect(await dsys(['distinct', '--keys', path])).toMatchObject({
-    code: 3,
-    err: expect.stringContaining(`dsys distinct ${path}`),
+test('a sketch passed as --keys is refused', async () => {
+  const { code, err } = await dsys(['distinct', '--keys', file('web.hll', HyperLogLog.create().toBytes())]);
+  expect([code, err]).toEqual([3, expect.stringContaining('this is not text')]);
+});
+
+describe('keys in Windows-1252', () => {
+  const stdin = Buffer.from('Ada\r\nJosé\r\n', 'latin1');
+  const out = file('latin1.out', '');
+  const filter = file('latin1.bloom', BloomFilter.forItems({ expected: 9, falsePositiveRate: 0.01 }).toBytes());
+
+  test.each([
+    ['ring explain', 'ring explain --nodes a,b'],
+    ['ring ownership', 'ring ownership --nodes a,b'],
+    ['ring plan', 'ring plan --nodes a --add b'],
+    ['bloom build', `bloom build --expected 9 --out ${out}`],
+    ['bloom filter', `bloom filter ${filter}`],
+    ['distinct --out', `distinct --out ${out}`],
+    ['distinct with a sketch', `distinct ${file('latin1.hll', HyperLogLog.create().toBytes())}`],
+    ['top --out', `top --out ${out}`],
+  ])('are refused by %s, until they are declared as bytes', async (_, call) => {
+    const { code, err } = await dsys(call, { stdin });
+    expect([code, err]).toEqual([3, expect.stringMatching(/stdin:2: "José" is not in UTF-8\n.*--key-type bytes/)]);
+    expect(await dsys(`${call} --key-type bytes`, { stdin })).toMatchObject({ code: 0, err: '' });
   });
+
+  test.each(['distinct', 'top'])('are counted by %s, because no hash leaves the command', async (call) => {
+    expect(JSON.parse((await dsys(`${call} --json`, { stdin })).out)).toMatchObject({ lines: 2 });
+  });
+});
+
+test.each([
+  ['a\t10\nb\t20\nTotal\t30\n', 3],
+  ['a\t10\nb\t20\nGrand total:\t30\n', 3],
+  ['a\t10\nb\t20\n\t30\n', 3],
+  ['a\t10\nb\t20\nc\t30\n', 0],
+  ['a\t10\nb\t20\ntotal\t7\n', 0],
+  ['total\t30\na\t10\nb\t20\n', 0],
+])('the sizes %j exit with %i, because only a final total is refused', async (stdin, code) => {
+  const err = code === 0 ? '' : expect.stringContaining('has the sum of all other sizes');
+  for (const call of ['top', 'ring ownership --nodes a,b', 'ring plan --nodes a --add b']) {
+    expect(await dsys(`${call} --sizes`, { stdin }), call).toMatchObject({ code, err });
+  }
 });
 
 test('rejects a truncated gzip file', async () => {

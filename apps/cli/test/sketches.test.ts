@@ -227,8 +227,8 @@ describe('dsys bloom', () => {
 
   test('lines come through as they are, bytes and all; with --json each is an object', async () => {
     const stdin = Buffer.from([0xff, 0x0a, 0x61, 0x0a]);
-    await dsys(['bloom', 'build', '--expected', '10', '--out', at('odd.bloom')], { stdin });
-    const { out } = await dsys(['bloom', 'filter', at('odd.bloom'), '--json'], { stdin });
+    await dsys(['bloom', 'build', '--expected', '10', '--out', at('odd.bloom'), '--key-type', 'bytes'], { stdin });
+    const { out } = await dsys(['bloom', 'filter', at('odd.bloom'), '--json', '--key-type', 'bytes'], { stdin });
     expect(
       out
         .trimEnd()
@@ -290,26 +290,48 @@ describe('dsys bloom', () => {
   const build = (out: string, options: string[], stdin = '') =>
     dsys(['bloom', 'build', ...options, '--out', at(out)], { stdin });
 
-  test('warns about an overfull filter', async () => {
-    const { code, err } = await build('full.bloom', ['--expected', '10'], lines(0, 500));
-    expect([code, err]).toEqual([0, expect.stringContaining('more lines than its capacity')]);
+  test.each([
+    ['0.01', 3_000],
+    ['0.01', 1_300],
+    ['0.5', 10_000],
+  ])('a filter for 1,000 lines at the rate %s does not replace its file if it has %i', async (rate, count) => {
+    const path = file('full.bloom', 'before');
+    const options = ['bloom', 'build', '--rate', rate, '--out', path, '--expected'];
+    const { code, out, err } = await dsys([...options, '1000'], { stdin: lines(0, count) });
+    expect([code, out, err]).toEqual([3, '', expect.stringContaining('more lines than its capacity')]);
+    expect(readFileSync(path, 'utf8')).toBe('before');
+
+    expect(await dsys([...options, `${count}`], { stdin: lines(0, count) })).toMatchObject({ code: 0, err: '' });
   });
 
-  test('warns when a saturated filter hides new lines, and the remedy ends the warning', async () => {
-    const findNew = () => dsys(['bloom', 'filter', at('saturated.bloom'), '--absent'], { stdin: 'new\n' });
-    expect((await build('saturated.bloom', ['--expected', '10'], lines(0, 2000))).out).toContain('every bit is set');
-    expect(await findNew()).toMatchObject({ code: 0, out: '', err: expect.stringContaining('is overfull') });
-
-    await build('saturated.bloom', ['--expected', '2000'], lines(0, 2000));
-    expect(await findNew()).toMatchObject({ code: 0, out: 'new\n', err: '' });
+  test.each([1, 2, 3, 5, 10, 30])('a filter for %i lines is written when it is exactly full', async (count) => {
+    for (const rate of ['0.5', '0.01', '0.000001']) {
+      for (let from = 0; from < 5 * count; from += count) {
+        const options = ['--expected', `${count}`, '--rate', rate];
+        expect(await build('tiny.bloom', options, lines(from, from + count))).toMatchObject({ code: 0, err: '' });
+      }
+    }
   });
 
-  test('warns if a merge overfills the filter, also with --json, and the remedy ends the warning', async () => {
+  test('warns when a stored filter is saturated, and hides new lines', async () => {
+    const filter = BloomFilter.forItems({ expected: 10, falsePositiveRate: 0.01 });
+    filter.addMany(lines(0, 2000).split('\n'));
+    const ended = await dsys(['bloom', 'filter', file('saturated.bloom', filter.toBytes()), '--absent'], {
+      stdin: 'new\n',
+    });
+    expect(ended).toMatchObject({ code: 0, out: '', err: expect.stringContaining('is overfull') });
+  });
+
+  test('refuses a merge that overfills the filter, unless --rate allows it', async () => {
     await build('first.bloom', ['--expected', '1000'], lines(0, 1000));
     await build('second.bloom', ['--expected', '1000'], lines(1000, 2000));
-    const { err } = await build('both.bloom', [at('first.bloom'), at('second.bloom'), '--json']);
-    expect(err).toMatch(/more lines than its capacity.*cannot grow.*all the original lines/s);
-    expect((await build('both.bloom', ['--expected', '2000'], lines(0, 2000))).err).toBe('');
+    const merge = (...options: string[]) => build('both.bloom', [at('first.bloom'), at('second.bloom'), ...options]);
+    expect(await merge('--json')).toMatchObject({
+      code: 3,
+      out: '',
+      err: expect.stringContaining('all the original lines'),
+    });
+    expect(await merge('--rate', '0.2')).toMatchObject({ code: 0, err: '' });
   });
 
   test('warns that a stored filter cannot grow only if --expected needs a larger one', async () => {

@@ -46,3 +46,34 @@ test('a search that fills the heap is undecided', () => {
   const { status, stderr } = withHeap(24, 'check', '--model', 'queue', file('hard.ndjson', history));
   expect([status, stderr]).toEqual([2, expect.stringContaining('the heap is nearly full')]);
 });
+
+const event = (at: number) =>
+  JSON.stringify({ at, node: `n${at % 3}`, type: 'send', peers: [`n${(at + 1) % 3}`], text: `append ${at}` });
+const trace = (...options: string[]) => ['trace', file('trace.ndjson', linesOf(150_000, event)), ...options];
+const fleet = (name: string) =>
+  file(
+    `${name}.txt`,
+    linesOf(150, (i) => `${name}-${i}`),
+  );
+const plan = (...options: string[]) => ['ring', 'plan', '--before', fleet('old'), '--after', fleet('new'), ...options];
+
+test.each([
+  ['the end of a trace', () => trace('--last', '40')],
+  ['a whole trace', () => trace()],
+  ['a trace as JSON', () => trace('--json')],
+  ['a plan', () => plan()],
+  ['a plan with replicas as JSON', () => plan('--replicas', '3', '--json')],
+])('%s is refused with a small heap, and fits into the heap that is estimated for it', (_, makeArgs) => {
+  const args = makeArgs();
+  const { status, stderr } = withHeap(16, ...args);
+  expect([status, stderr]).toEqual([3, expect.stringContaining('too large for the heap of 16 MiB')]);
+
+  // The suggestion is above four times the heap, so it is the estimate itself.
+  const suggestedMiB = Number(/size=(\d+)/.exec(stderr)![1]);
+  expect(suggestedMiB).toBeGreaterThan(64);
+  expect(withHeap(suggestedMiB, ...args).status).toBe(0);
+});
+
+test('a small change of a large ring fits into a small heap', () => {
+  expect(withHeap(24, 'ring', 'plan', '--nodes', fleet('old'), '--add', 'new').status).toBe(0);
+});

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Context } from './context.js';
+import { usageError } from './exit.js';
 
 /** A command as data: its operands and options, its output, and examples. Every command has `--json`. */
 export interface CommandSpec<Options> {
@@ -55,19 +56,10 @@ function fill<Options>(
 ): void {
   command.description(spec.description);
   for (const [name, description] of spec.operands ?? []) command.argument(name, description);
-  for (const option of spec.options) {
-    command.addOption(option);
-    // Warn if a file or name option is repeated, because only the last value is used. List and number options have
-    // their own parsers and are not checked here.
-    if (option.required && option.parseArg === undefined) {
-      let times = 0;
-      command.on(`option:${option.name()}`, () => {
-        if (++times === 2) context.note(`${option.long} is given more than once: the last one counts`);
-      });
-    }
-  }
-
+  for (const option of spec.options) command.addOption(option);
   spec.addFlags?.(command, context);
+  for (const option of command.options) refuseRepetition(command, option);
+
   command.option('--json', spec.json);
   command.addHelpText('after', examplesText(spec.examples));
   command.showHelpAfterError(`      See ${path} --help.`);
@@ -75,6 +67,23 @@ function fill<Options>(
     // The arguments are the operands, each a value or a list, then the options and the command itself.
     const operands = args.slice(0, -2).flat() as string[];
     outcome.exitCode = await spec.run(context, command.opts(), operands);
+  });
+}
+
+/** An option with several values, each of which is added to the earlier ones. */
+class RepeatableOption extends Option {}
+
+/** Commander would keep only the last value of any other option. */
+function refuseRepetition(command: Command, option: Option): void {
+  if (option instanceof RepeatableOption || !(option.required || option.optional)) return;
+
+  let isGiven = false;
+  command.on(`option:${option.name()}`, () => {
+    if (isGiven) {
+      const hint = option.name() === 'keys' ? 'To read several files, pipe them in with cat.' : 'Keep one of them.';
+      throw usageError(`${option.long} is given more than once, but takes one value`, hint);
+    }
+    isGiven = true;
   });
 }
 
@@ -100,14 +109,26 @@ export function numberOption(flags: string, description: string, min: number, ma
   });
 }
 
+/** An option that may be given several times. `itemsOf` returns the items in one value. */
+export function repeatableOption(
+  flags: string,
+  description: string,
+  itemsOf: (text: string) => readonly string[] = (text) => [text],
+): Option {
+  return new RepeatableOption(flags, description).argParser((text: string, before: readonly string[] = []) => [
+    ...before,
+    ...itemsOf(text),
+  ]);
+}
+
 /** An option that takes a list: separated by commas, or given several times. */
 export function listOption(flags: string, description: string): Option {
-  return new Option(flags, description).argParser((text: string, before: readonly string[] | undefined): string[] => {
+  return repeatableOption(flags, description, (text) => {
     const items = text.split(',').map((item) => item.trim());
     if (items.includes('')) {
       throw new InvalidArgumentError('The list has an empty item: write a,b without spaces or a comma at the end.');
     }
-    return [...(before ?? []), ...items];
+    return items;
   });
 }
 

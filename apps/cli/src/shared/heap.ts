@@ -19,8 +19,19 @@ function limitBytes(): number {
 
 const limitMiB = (): number => Math.round(limitBytes() / 2 ** 20);
 
-export const largerHeapHint = (): string =>
-  `Give it a larger heap: set NODE_OPTIONS=--max-old-space-size=${4 * limitMiB()} in the environment.`;
+/** Suggests four times the heap, or more if `neededBytes` would not fit into that. */
+export function largerHeapHint(neededBytes = 0): string {
+  const mebibytes = Math.max(4 * limitMiB(), Math.ceil((RESERVED_BYTES + neededBytes) / 2 ** 20));
+  return `Give it a larger heap: set NODE_OPTIONS=--max-old-space-size=${mebibytes} in the environment.`;
+}
+
+export const fitsHeap = (neededBytes: number): boolean => RESERVED_BYTES + neededBytes <= limitBytes();
+
+/** Throws an input error unless the heap has room for `name`. */
+export function checkHeap(name: string, neededBytes: number): void {
+  if (fitsHeap(neededBytes)) return;
+  throw inputError(`${name} is too large for the heap of ${limitMiB()} MiB`, largerHeapHint(neededBytes));
+}
 
 /**
  * Estimates the heap that an input needs once it is parsed and processed. The cost follows the number of values more
@@ -29,7 +40,8 @@ export const largerHeapHint = (): string =>
 export class HeapBudget {
   readonly #name: string;
   readonly #bytesPerValue: number;
-  #remainingBytes = limitBytes() - RESERVED_BYTES;
+  readonly #availableBytes = limitBytes() - RESERVED_BYTES;
+  #neededBytes = 0;
 
   /** `bytesPerValue` is the measured cost of a value in the command, with a margin. */
   constructor(name: string, bytesPerValue: number) {
@@ -42,10 +54,8 @@ export class HeapBudget {
     let values = 1;
     for (let at = text.indexOf(','); at >= 0; at = text.indexOf(',', at + 1)) values++;
 
-    this.#remainingBytes -= text.length + values * this.#bytesPerValue;
-    if (this.#remainingBytes < 0) {
-      throw inputError(`${this.#name} is too large for the heap of ${limitMiB()} MiB`, largerHeapHint());
-    }
+    this.#neededBytes += text.length + values * this.#bytesPerValue;
+    if (this.#neededBytes > this.#availableBytes) checkHeap(this.#name, this.#neededBytes);
   }
 }
 

@@ -8,17 +8,23 @@ export type KeyValue = Uint8Array | bigint;
  * How to read a key from its text on the command line or in a file. The number 42 and the text '42' have different
  * hashes.
  */
-export type KeyType = 'text' | 'integer' | 'hex';
+export type KeyType = 'text' | 'bytes' | 'integer' | 'hex';
+
+/** Whether a key is the bytes of its line. Unlike `text`, `bytes` accepts every line. */
+export const isVerbatim = (type: KeyType): boolean => type === 'text' || type === 'bytes';
 
 /** The option `--key-type`, for a command to add. */
 export const keyTypeOption = (): Option =>
-  new Option('--key-type <type>', 'how to read a key: as its own bytes, a 64-bit integer, or bytes in hexadecimal')
-    .choices(['text', 'integer', 'hex'])
+  new Option(
+    '--key-type <type>',
+    'how to read a key: as UTF-8 text, as any bytes, as a 64-bit integer, or as bytes in hexadecimal',
+  )
+    .choices(['text', 'bytes', 'integer', 'hex'])
     .default('text');
 
 /** Reads a key from its text on the command line or in a file. */
 export function keyOf(text: Uint8Array, type: KeyType, where: () => string): KeyValue {
-  if (type === 'text') return text;
+  if (isVerbatim(type)) return text;
 
   const written = Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1').trim();
   if (type === 'hex') {

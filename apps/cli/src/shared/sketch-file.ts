@@ -4,8 +4,9 @@ import type { Context } from './context.js';
 import { type CommandError, inputError } from './exit.js';
 import { writeWhole } from './file.js';
 import { showKey } from './key.js';
+import { peekSource } from './peek.js';
+import { shellWord } from './shell-word.js';
 import { Source } from './source.js';
-import { peekSource } from './text.js';
 
 /** Largest sketch that is read, in bytes. A Bloom filter of 2^32 bits has half a gigabyte. */
 export const MAX_SKETCH_BYTES: number = 1024 * 2 ** 20;
@@ -33,11 +34,11 @@ export async function readSketch<S>(
   const bytes = isSketch ? await source.whole(all, MAX_SKETCH_BYTES) : head;
   await all.return();
 
-  const explainHint = `To see what the file is: dsys explain ${name}.`;
+  const explainHint = `To see what the file is: dsys explain ${shellWord(path)}.`;
   if (!isSketch) {
     throw inputError(
       `${name} is not a dsys sketch: the file begins "${showKey(head.subarray(0, 12))}"`,
-      `For the lines of a file, write ${forLines.replace('FILE', name)}. ${explainHint}`,
+      `For the lines of a file, write ${forLines} --keys ${shellWord(path)}. ${explainHint}`,
     );
   }
 

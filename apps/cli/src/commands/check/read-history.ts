@@ -72,7 +72,7 @@ async function forEachLine(
   source: Source,
   visit: (text: string, line: number) => void,
 ): Promise<void> {
-  const reader = new LineReader(source.name, MAX_LINE_BYTES, { keepsBlank: true });
+  const reader = new LineReader(source.name, MAX_LINE_BYTES, { keepsBlank: true, content: 'text' });
   const decoder = new TextDecoder();
   const progress = startProgress(context.io, { name: source.name, unit: 'lines', totalBytes: undefined });
   let bytes = 0;

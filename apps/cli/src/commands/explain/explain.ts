@@ -4,11 +4,10 @@ import { type CommandSpec, makeCommand, type Outcome } from '../../shared/comman
 import type { Context } from '../../shared/context.js';
 import { type CommandError, EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { notText } from '../../shared/not-text.js';
+import { peekSource } from '../../shared/peek.js';
 import { decoded, MAX_SKETCH_BYTES } from '../../shared/sketch-file.js';
 import { Source } from '../../shared/source.js';
 import { byteSize } from '../../shared/table.js';
-import { peekSource } from '../../shared/text.js';
 import { engines } from './engines.js';
 import { envelopes } from './envelopes.js';
 import type { Explanation, Format } from './explanation.js';
@@ -114,8 +113,6 @@ function unknown(name: string, head: Uint8Array): CommandError {
     .toString('hex')
     .replace(/..(?=.)/g, '$& ');
   const what = head.length === 0 ? 'the file is empty' : `the file begins ${first}`;
-  const kind = notText(name, head);
-  if (kind !== undefined) return kind;
   if (isCorruptedText(head)) {
     return inputError(
       `${name} is not a valid sketch: a program has saved its bytes as text`,

@@ -5,12 +5,12 @@ import { Option } from 'commander';
 import { grouped, integerOption, listOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { usageError } from '../../shared/exit.js';
-import { readText } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
 import { checkSingleMember } from '../../shared/member-text.js';
 import { TOKEN_VARIABLE } from '../../shared/operators.js';
 import { readPemFiles } from '../../shared/pem-files.js';
 import { secretsIn } from '../../shared/secret-file.js';
+import { readText } from '../../shared/text-file.js';
 import { DEFAULT_ENDPOINT } from './connection.js';
 import type { Flags } from './errors.js';
 

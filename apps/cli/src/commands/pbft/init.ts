@@ -6,8 +6,9 @@ import { Option } from 'commander';
 import { type CommandSpec, grouped, integerOption, listOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { readText, writeWhole } from '../../shared/file.js';
+import { writeWhole } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
+import { readText } from '../../shared/text-file.js';
 import { selfSignedCertificate, subjectOf } from './certificate.js';
 import { checkKeyName, keyIn, writeSecret } from './keys.js';
 

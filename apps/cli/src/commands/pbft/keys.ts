@@ -6,8 +6,9 @@ import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { cannotRead, readText, syncFolder } from '../../shared/file.js';
+import { cannotRead, syncFolder } from '../../shared/file.js';
 import { showText } from '../../shared/key.js';
+import { readText } from '../../shared/text-file.js';
 
 interface KeysOptions {
   readonly out?: string;

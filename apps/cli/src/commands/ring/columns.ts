@@ -33,7 +33,7 @@ export const canBeNode = ([id = '', weight = '']: readonly string[]): boolean =>
   /^\S+$/.test(id) && !Number.isNaN(+weight);
 
 /** Returns the lowercase column names of a header, and none for any other row. */
-export type NamesOf = (cells: readonly string[], table?: readonly Row[]) => readonly string[];
+export type NamesOf = (cells: readonly string[]) => readonly string[];
 
 /** A header names a column that identifies the nodes, and has no number. */
 const plainNames: NamesOf = (cells) => {
@@ -49,14 +49,9 @@ const respell = (cell: string): string =>
 /** Whether a cell names a column that can identify the nodes, in any spelling. */
 export const isIdTitle = (cell: string): boolean => plainNames([respell(cell)]).length > 0;
 
-/** Also accepts names such as "IP address", unless that would ignore an unnamed column, or one such as "Node weight". */
-const respelledNames: NamesOf = (cells, table = []) => {
-  if (plainNames(cells).length > 0 || canBeNode(cells)) return plainNames(cells);
-  const names = plainNames(cells.map(respell));
-  const isLost = (word: string): boolean => /^(?:port|weight|zone)$/i.test(word) && !names.includes(word.toLowerCase());
-  const words = cells.join().split(/[\W_]|(?=[A-Z][a-z])/);
-  return words.some(isLost) || table.some((row) => row.cells.length > cells.length) ? [] : names;
-};
+/** Also accepts names such as "IP address". */
+const respelledNames: NamesOf = (cells) =>
+  plainNames(plainNames(cells).length > 0 || canBeNode(cells) ? cells : cells.map(respell));
 
 /** Other spellings apply only without a plain header. A line with a digit, such as "web1,server", is a row. */
 export function spellingOf(lines: readonly WrittenLine[]): NamesOf {
@@ -89,11 +84,31 @@ export function headOf({ where, cells }: Row, names: readonly string[], fail: Fa
   }
 
   const misspelling = misspelt(names);
-  if (misspelling === undefined) return withHostForPort(columns, names);
-  throw fail(
-    `${where}: there is no column "${showText(misspelling.written)}"`,
-    `Did you mean ${misspelling.intended}?`,
-  );
+  if (misspelling !== undefined) {
+    throw fail(
+      `${where}: there is no column "${showText(misspelling.written)}"`,
+      `Did you mean ${misspelling.intended}?`,
+    );
+  }
+
+  checkNoneIgnored({ where, cells }, names, fail);
+  return withHostForPort(columns, names);
+}
+
+/** Throws if a column that affects the ring is missing, and a title such as "Weight (GB)" mentions it. */
+function checkNoneIgnored({ where, cells }: Row, names: readonly string[], fail: Fail): void {
+  // A column called `id` is the whole ID, so a port would not matter.
+  const relevant = names.includes('id') ? ['weight', 'zone'] : ['weight', 'zone', 'port'];
+  for (const column of relevant.filter((name) => !names.includes(name))) {
+    const title = cells.find((cell) =>
+      cell.split(/[^a-zA-Z]|(?=[A-Z][a-z])/).some((word) => word.toLowerCase() === column),
+    );
+    if (title === undefined) continue;
+    throw fail(
+      `${where}: the column "${showText(title)}" may have the ${column}s, but would be ignored`,
+      `Rename it to "${column}", or to "notes" if it should be ignored.`,
+    );
+  }
 }
 
 /** If a port has no host column, the server, node or name is the host. A column called `id` is always the whole ID. */
@@ -108,8 +123,38 @@ function withHostForPort(columns: Head, names: readonly string[]): Head {
 export const idColumnOf = (head: Head): Column =>
   (['id', 'name'] as const).find((column) => head.includes(column)) ?? 'host';
 
+/** Throws if the cells of the rows may not belong to the columns of the header, which is the first row. */
+export function checkColumns(head: Head, rows: readonly Row[], fail: Fail): void {
+  const isSpaced = rows[0]!.spacedText !== undefined;
+  if (isSpaced) {
+    checkNotPhrase(head, rows, fail);
+    checkAligned(head, rows, fail);
+  }
+
+  // Between spaces, an ignored last column may have several words.
+  if (isSpaced && head.at(-1) === undefined) return;
+  const long = rows.find(({ cells }) => cells.length > head.length);
+  if (long !== undefined) {
+    throw fail(
+      `${long.where}: "${showText(long.cells.at(-1)!)}" is in a column that the header does not name`,
+      'Name every column, and separate the columns with commas. Put quotes around a cell that contains one.',
+    );
+  }
+}
+
+/** As a header, a title such as "Server list" would hide the weights below it. Titles of columns are further apart. */
+function checkNotPhrase(head: Head, [header, ...body]: readonly Row[], fail: Fail): void {
+  const { where, cells, spacedText } = header!;
+  const isPhrase = spacedText === cells.join(' ') && head.filter(Boolean).length === 1;
+  if (!isPhrase || body.every((row) => row.cells.length === 1)) return;
+  throw fail(
+    `${where}: "${showText(spacedText)}" may be a title or a header`,
+    'Put # before a title. In a table with a header, separate the columns with commas.',
+  );
+}
+
 /** Between spaces, a title or value of two words shifts the later columns, and so does an empty cell. */
-export function checkAligned(head: Head, rows: readonly Row[], fail: Fail): void {
+function checkAligned(head: Head, rows: readonly Row[], fail: Fail): void {
   const firstUnknown = head.indexOf(undefined);
   const mayShift = firstUnknown >= 0 && head.slice(firstUnknown).some((column) => column !== undefined);
   const uneven = mayShift && rows.find(({ cells }) => cells.length !== head.length);

@@ -1,41 +1,35 @@
 /**
- * Warns if a header leaves open which column has the IDs. Like the rules in ambiguity.ts, these never change how a list
- * is read.
+ * Refuses a header that leaves open which column has the IDs.
  *
  *     Host name  Port        between spaces, "Host name" may be one title or two
  *     NAME,NODE              either column may identify the nodes
  */
 import { showText } from '../../shared/key.js';
-import type { Ambiguity } from './ambiguity.js';
 import type { Row } from './cells.js';
 import { COLUMNS, type Head, idColumnOf, isColumn, isIdTitle } from './columns.js';
+import type { Fail } from './listing.js';
 
-/** Returns a warning that names the chosen column, if it was a guess. `names` are the header's lowercase names. */
-export function asOtherIdColumn(rows: readonly Row[], head: Head, names: readonly string[]): Ambiguity | undefined {
+/** Throws if the ID column would be a guess. `names` are the header's lowercase names. */
+export function checkIdColumn(rows: readonly Row[], head: Head, names: readonly string[], fail: Fail): void {
   const header = rows[0]!;
   const body = rows.slice(1);
   const chosen = head.indexOf(idColumnOf(head));
-  const example = body.map(({ cells }) => cells[chosen]).find(Boolean);
-  const hasOneColumn = body.every(({ cells }) => cells.length === 1);
-  if (example === undefined || hasOneColumn) return undefined;
+  if (body.every(({ cells }) => cells.length === 1)) return;
 
-  const choice = `${header.where}: IDs such as ${quoted(example)} were read from the column ${quoted(header.cells[chosen]!)}`;
   const title = twoWordTitle(header, body, chosen);
   if (title !== undefined) {
-    return {
-      kind: 'column',
-      message: `${choice}, but ${quoted(title)} may be one title`,
-      hint: 'If it is one title, remove its second word. Otherwise, separate the columns with commas.',
-    };
+    throw fail(
+      `${header.where}: ${quoted(title)} may be the title of one column, or of two`,
+      'If it is one title, remove its second word. Otherwise, separate the columns with commas.',
+    );
   }
 
-  const alternatives = header.cells.filter((_, i) => i !== chosen && isAlternative(names[i]!, names[chosen]!));
-  if (alternatives.length === 0) return undefined;
-  return {
-    kind: 'column',
-    message: `${choice}, but may be in ${alternatives.map(quoted).join(' or ')}`,
-    hint: 'Of these columns, rename each that does not have the IDs, for example to "notes".',
-  };
+  const candidates = header.cells.filter((_, i) => i === chosen || isAlternative(names[i]!, names[chosen]!));
+  if (candidates.length === 1) return;
+  throw fail(
+    `${header.where}: the IDs may be in the column ${candidates.map(quoted).join(' or ')}`,
+    'Of these columns, rename each that does not have the IDs, for example to "notes".',
+  );
 }
 
 const quoted = (text: string): string => `"${showText(text)}"`;

@@ -2,7 +2,7 @@ import { type Member, Rendezvous, type RingNodeObject } from '@dsys/hashring';
 import type { SlotRange } from '@dsys/hashring/compat';
 import type { CommandError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type Ambiguity, asRange } from './ambiguity.js';
+import { checkNotRange } from './ambiguity.js';
 
 /** A node of a list. It has weight and zone if they were given, and slots for a Redis Cluster. */
 export interface ListedNode extends RingNodeObject {
@@ -30,8 +30,8 @@ export interface Reading {
   readonly locations: readonly string[];
   /** The headings and columns that had no effect. */
   readonly ignored: readonly string[];
-  /** The first ambiguity of each kind. */
-  readonly ambiguities: readonly Ambiguity[];
+  /** Whether a program reads the same list: JSON, a stored ring or a proxy's configuration. */
+  readonly isExact: boolean;
 }
 
 /** Collects nodes with their source locations, and records how they were read. */
@@ -40,7 +40,8 @@ export class Listing {
   format = 'a comma-separated list of id[=weight]';
   /** The headings and columns that had no effect. */
   readonly ignored: string[] = [];
-  readonly #ambiguities = new Map<Ambiguity['kind'], Ambiguity>();
+  /** See {@link Reading.isExact}. */
+  isExact = false;
   readonly #nodes: ListedNode[] = [];
   readonly #places = new Map<string, string>();
   readonly #fail: Fail;
@@ -54,12 +55,10 @@ export class Listing {
     const first = this.#places.get(node.id);
     if (first !== undefined) {
       const before = first === where ? '' : `, first at ${first}`;
-      const problem = `${where}: node "${showText(node.id)}" is listed twice${before}`;
-
-      // If the wrong column was chosen, both rows are right.
-      const guess = this.#ambiguities.get('column');
-      if (guess !== undefined) throw this.#fail(`${problem}. ${guess.message}`, guess.hint);
-      throw this.#fail(problem, 'Remove the duplicate. To give a node more keys, write a weight after its id.');
+      throw this.#fail(
+        `${where}: node "${showText(node.id)}" is listed twice${before}`,
+        'Remove the duplicate. To give a node more keys, write a weight after its id.',
+      );
     }
     this.#checkTrimmed(where, node);
     this.#places.set(node.id, where);
@@ -84,27 +83,25 @@ export class Listing {
    * syntax.
    */
   addWritten(where: string, node: ListedNode): void {
-    const [odd] = /^-|[\s,;"'`“”‘’?\p{Cc}\p{Cf}]/u.exec(node.id) ?? [];
+    const [odd] = /^-|[\s,;|"'`“”‘’?\p{Cc}\p{Cf}]/u.exec(node.id) ?? [];
     if (odd !== undefined) {
+      const problem = SUSPICIOUS_CHARACTERS.get(odd) ?? `has a ${/\s/.test(odd) ? 'space' : showText(odd)} in it`;
+      const remedy =
+        odd === '|'
+          ? 'To separate columns with it, add the first line sep=|.'
+          : 'Write one node per line, or a,b=2,c. Put # before a title.';
       throw this.#fail(
-        `${where}: the id "${showText(node.id)}" ${SUSPICIOUS_CHARACTERS.get(odd) ?? (/\s/.test(odd) ? 'has a space in it' : `has a ${showText(odd)} in it`)}`,
-        `Write one node per line, or a,b=2,c. If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
+        `${where}: the id "${showText(node.id)}" ${problem}`,
+        `${remedy} If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
       );
     }
-    this.warn(asRange(where, node.id));
+    checkNotRange(where, node.id, this.#fail);
     this.add(where, node);
   }
 
-  /** Records an ambiguity, unless there is none or one of its kind was already recorded. */
-  warn(ambiguity: Ambiguity | undefined): void {
-    if (ambiguity !== undefined && !this.#ambiguities.has(ambiguity.kind)) {
-      this.#ambiguities.set(ambiguity.kind, ambiguity);
-    }
-  }
-
   reading(): Reading {
-    const { format, ignored } = this;
-    return { format, locations: [...this.#places.values()], ignored, ambiguities: [...this.#ambiguities.values()] };
+    const { format, ignored, isExact } = this;
+    return { format, locations: [...this.#places.values()], ignored, isExact };
   }
 
   /** Returns all nodes, each checked by the rules of every placement. */

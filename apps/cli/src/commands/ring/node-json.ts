@@ -14,7 +14,7 @@ export interface StoredRing {
   readonly snapshot: { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number };
 }
 
-const STORED: Reading = { format: 'a stored ring', locations: [], ignored: [], ambiguities: [] };
+const STORED: Reading = { format: 'a stored ring', locations: [], ignored: [], isExact: true };
 
 /** Whether a text begins as JSON does. `[::1]:80` is a server. */
 export const isJson = (text: string): boolean => /^\s*(?:\{|\[\s*(?:$|["'{\]]|-?\d+\s*[,\]]))/.test(text);
@@ -41,6 +41,7 @@ export function nodesOfJson(source: string, text: string, fail: Fail): StoredRin
 
   const listing = new Listing(fail);
   listing.format = 'a JSON array';
+  listing.isExact = true;
   for (const [i, item] of (json as readonly unknown[]).entries()) {
     const where = `${source}: node ${i + 1}`;
     if (typeof item === 'string') {

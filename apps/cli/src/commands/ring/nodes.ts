@@ -10,6 +10,7 @@ import { Source } from '../../shared/source.js';
 import { nearest } from '../../shared/suggest.js';
 import { textOf } from '../../shared/text.js';
 import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
+import { checkLookAlikes } from './look-alikes.js';
 import { isJson, nodesOfJson, ringOfBytes } from './node-json.js';
 import { addText } from './node-text.js';
 import type { ProxyConfig } from './proxy/types.js';
@@ -48,44 +49,24 @@ export const NODES_HELP =
  * A value that looks like a path must be a file. Any other value is a list if it has a comma, and else one node.
  * `dialect` is the one that the user named, for a ring in bytes. Throws an input error, with file and line.
  */
-export async function readNodes(context: Context, option: string, value: string, dialect?: string): Promise<NodeList> {
+export async function readNodes(
+  context: Context,
+  option: string,
+  value: string,
+  dialect?: string,
+): Promise<NodeList & { readonly warnings: readonly string[] }> {
   const isFile = value === '-' || (await isFileLike(value)) || LOOKS_LIKE_A_PATH.test(value);
   const list = isFile ? await readFile(context, value, dialect) : inPlace(option, value);
   if (list.nodes.length === 0) {
     throw inputError(`${list.source}: there are no nodes in it`, 'Give at least one: a line is id [weight] [zone].');
   }
 
-  for (const { message, hint } of list.reading.ambiguities) {
-    context.printError({ message, hint: `${hint} dsys ring nodes shows how a list is read.` });
-  }
-
-  for (const [what, texts] of [
-    ['nodes', list.nodes.map(({ id }) => id)],
-    ['zones', list.nodes.map(({ zone = '' }) => zone)],
-  ] as const) {
-    const [one, other] = lookAlikes(texts) ?? [];
-    if (one !== undefined) context.note(`${list.source}: "${one}" and "${other}" are two ${what}`);
-  }
+  const warnings = checkLookAlikes(context, list);
 
   // Building a large placement blocks the event loop, so first handle any signal that arrived during reading.
   await new Promise((resolve) => setImmediate(resolve));
   context.throwIfStopped();
-  return list;
-}
-
-/** Returns one form for strings that differ only in case, surrounding spaces or Unicode normalization. */
-export const foldedOf = (text: string): string => text.normalize('NFKC').trim().toLowerCase().replace(/\.$/, '');
-
-/** Finds two strings that look alike, such as `East` and `east`. */
-function lookAlikes(texts: readonly string[]): readonly [string, string] | undefined {
-  const seen = new Map<string, string>();
-  for (const text of texts) {
-    const folded = foldedOf(text);
-    const before = seen.get(folded);
-    if (before !== undefined && before !== text) return [before, text];
-    seen.set(folded, text);
-  }
-  return undefined;
+  return { ...list, warnings };
 }
 
 const LOOKS_LIKE_A_PATH = /^[^,\n]*(?:[/\\][^,\n]*|\.(?:txt|json|bin|ring|conf|ini|list|csv|tsv|ya?ml|gz))$/i;
@@ -119,7 +100,7 @@ async function readFile(context: Context, path: string, dialect: string | undefi
   const bytes = await source.whole(source.bytes(), MAX_FILE_BYTES);
   // A stored ring begins with a byte that no UTF-8 text has before an "s".
   if (bytes[0] === 0xe4 && bytes[1] === 0x73) return { source: name, ...ringOfBytes(name, bytes, dialect) };
-  return { source: name, ...nodesOfLines(name, await linesOf(context, name, bytes), inputError) };
+  return { source: name, ...nodesOfLines(name, await linesOf(name, bytes), inputError) };
 }
 
 /** 64 MiB holds several hundred thousand nodes, which is more than a ring's point limit allows. */
@@ -128,23 +109,14 @@ const MAX_FILE_BYTES = 64 << 20;
 const HEAP_BYTES_PER_VALUE = 800;
 const CHUNK_BYTES = 1 << 16;
 
-async function linesOf(context: Context, name: string, bytes: Uint8Array): Promise<string[]> {
-  const reader = new LineReader(name, MAX_FILE_BYTES, { keepsBlank: true });
-  const decoder = new TextDecoder('utf-8', { fatal: true });
+async function linesOf(name: string, bytes: Uint8Array): Promise<string[]> {
+  const reader = new LineReader(name, MAX_FILE_BYTES, { keepsBlank: true, content: 'utf-8' });
+  const decoder = new TextDecoder();
   const budget = new HeapBudget(name, HEAP_BYTES_PER_VALUE);
   const lines: string[] = [];
-  for await (const batch of reader.read(
-    textOf(Readable.from(chunksOf(bytes)), name, (warning) => context.note(warning)),
-  )) {
+  for await (const batch of reader.read(textOf(Readable.from(chunksOf(bytes)), name))) {
     for (const line of batch) {
-      try {
-        lines.push(decoder.decode(line));
-      } catch {
-        throw inputError(
-          `${name}:${lines.length + 1}: "${Buffer.from(line).toString('latin1').slice(0, 40)}" is not in UTF-8`,
-          'Save the file as UTF-8; Excel calls it CSV UTF-8.',
-        );
-      }
+      lines.push(decoder.decode(line));
       budget.addLine(lines.at(-1)!);
     }
   }

@@ -1,8 +1,7 @@
 import { diff, type MigrationPlan } from '@dsys/hashring';
 import { Option } from 'commander';
 import { type CommandSpec, integerOption, numberOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, usageError } from '../../shared/exit.js';
+import { EXIT, inputError, usageError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
 import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
 import { count } from '../../shared/table.js';
@@ -11,6 +10,7 @@ import { planMoves, sampledMoves } from './moves.js';
 import { movesText } from './moves-text.js';
 import type { NodeList } from './nodes.js';
 import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
+import { checkPlanFits } from './plan-size.js';
 
 interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
   readonly dialect?: string | undefined;
@@ -18,6 +18,7 @@ interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
   readonly spread?: 'zone' | undefined;
   readonly top: number;
   readonly failAbove?: number | undefined;
+  readonly json?: true;
 }
 
 /** `dsys ring plan`: shows the keys that a change of nodes moves. */
@@ -56,7 +57,7 @@ export const planCommand: CommandSpec<Options> = {
 
     const source = await openKeys(context, options);
     const plan = planBetween(before, after, options);
-    if (options.spread !== undefined) warnIfNoZones(context, [listBefore, listAfter]);
+    if (options.spread !== undefined) checkZones([listBefore, listAfter]);
 
     const moves =
       plan !== undefined
@@ -84,22 +85,23 @@ export const planCommand: CommandSpec<Options> = {
   },
 };
 
-/** Warns of the first list in which no node has a zone, probably because its column has another title. */
-function warnIfNoZones(context: Context, lists: readonly NodeList[]): void {
-  const list = lists.find(({ nodes }) => nodes.every(({ zone }) => !zone));
-  if (list === undefined) return;
+/** Throws if no node has a zone, probably because its column has another title. */
+function checkZones(lists: readonly [before: NodeList, after: NodeList]): void {
+  if (lists.some(({ nodes }) => nodes.some(({ zone }) => zone))) return;
 
-  const { ignored } = list.reading;
-  const detail = ignored.length === 0 ? '' : `; ignored: ${ignored.map((what) => showText(what)).join(', ')}`;
-  context.printError({
-    message: `${list.source}: no node has a zone, so --spread zone has no effect on this list${detail}`,
-    hint: 'Call the column or field "zone", or write lines of id weight zone. dsys ring nodes shows how a list is read.',
-  });
+  const [{ source, reading }] = lists;
+  const detail =
+    reading.ignored.length === 0 ? '' : `; ignored: ${reading.ignored.map((what) => showText(what)).join(', ')}`;
+  throw inputError(
+    `${source}: no node has a zone, so --spread zone would have no effect${detail}`,
+    'Call the column or field "zone", write lines of id weight zone, or leave out --spread.',
+  );
 }
 
 /** Returns the migration plan if both placements are rings of the same dialect. */
-function planBetween(before: Placed, after: Placed, { replicas, spread }: Options): MigrationPlan | undefined {
+function planBetween(before: Placed, after: Placed, { replicas, spread, json }: Options): MigrationPlan | undefined {
   if (before.ring !== undefined && before.ring.dialect.name === after.ring?.dialect.name) {
+    checkPlanFits(before.ring, after.ring, { replicas, spread, json });
     return diff(before.ring, after.ring, { replicas, spread });
   }
   if (replicas === 1 && spread === undefined) return undefined;

@@ -1,7 +1,7 @@
 /** Reads nodes from rows of cells: a table with a header, rows of `id [weight] [zone]`, or one row of `a,b=2,c`. */
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { showText } from '../../shared/key.js';
-import { asPort, asTitle } from './ambiguity.js';
+import { checkNotPort, checkNotTitle } from './ambiguity.js';
 import type { Row } from './cells.js';
 import { COLUMNS, type Column, canBeNode, type Head, idColumnOf, NO_HEAD } from './columns.js';
 import { hiddenWeight } from './error-values.js';
@@ -26,7 +26,7 @@ export function addTable(listing: Listing, rows: readonly Row[], head: Head, fai
   for (const row of rows.slice(1)) addRow(listing, row, head, fail);
 }
 
-/** Adds rows whose columns have no names, and warns if they may mean something other than id, weight and zone. */
+/** Adds rows whose columns have no names, and throws if they may mean something other than id, weight and zone. */
 export function addHeaderless(listing: Listing, rows: readonly Row[], fail: Fail): void {
   listing.format = 'lines of id [weight] [zone], without a header';
   const { where, cells } = rows[0]!;
@@ -35,20 +35,15 @@ export function addHeaderless(listing: Listing, rows: readonly Row[], fail: Fail
     throw fail(`${where}: this line looks like a header, but not every column has a known name`, hint);
   }
 
-  const hasHeading = listing.ignored.length > 0;
-  if (!hasHeading && cells.length === 1) {
-    listing.warn(
-      asTitle(
-        where,
-        cells[0]!,
-        rows.slice(1).map((row) => row.cells[0]!),
-      ),
-    );
-  }
-
   for (const row of rows) {
     addRow(listing, row, NO_HEAD, fail);
-    if (!row.hasExplicitWeight) listing.warn(asPort(row.where, row.cells));
+    if (!row.hasExplicitWeight) checkNotPort(row.where, row.cells, fail);
+  }
+
+  const hasHeading = listing.ignored.length > 0;
+  if (!hasHeading && cells.length === 1) {
+    const others = rows.slice(1).map((row) => row.cells[0]!);
+    checkNotTitle(where, cells[0]!, others, fail);
   }
 }
 

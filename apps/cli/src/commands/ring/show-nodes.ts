@@ -31,11 +31,16 @@ export const nodesCommand: CommandSpec<Options> = {
   json: 'one JSON object: kind "dsys-ring-nodes"',
   examples: [['dsys ring nodes --nodes servers.txt', 'check a list before you plan with it']],
   async run(context, options) {
-    const { source, nodes, reading } = await readNodes(context, '--nodes', options.nodes, options.dialect);
-    const { format, locations, ignored, ambiguities } = reading;
+    const {
+      source,
+      nodes,
+      reading,
+      warnings: messages,
+    } = await readNodes(context, '--nodes', options.nodes, options.dialect);
+    const { format, locations, ignored } = reading;
     const members = nodes.map((node, i) => ({ ...memberOf(node), from: locations[i] ?? source }));
     if (options.json) {
-      const warnings = ambiguities.map(({ kind, message }) => ({ kind, message }));
+      const warnings = messages.map((message) => ({ kind: 'spelling', message }));
       await context.writeJson({ kind: 'dsys-ring-nodes', version: 1, format, nodes: members, ignored, warnings });
       return EXIT.ok;
     }

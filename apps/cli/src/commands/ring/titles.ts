@@ -21,7 +21,7 @@ const contentOf = ({ text }: WrittenLine): string => /[^\s,;"](?:.*[^\s,;"])?/s.
 
 const quoted = (line: WrittenLine): string => `"${showText(contentOf(line))}"`;
 
-/** Returns the lines without the titles, and warns of them. Throws the error of `fail` if one looks like a node. */
+/** Returns the lines without the titles. Throws the error of `fail` if a title may be a node or a header. */
 export function withoutTitles(
   listing: Listing,
   lines: readonly WrittenLine[],
@@ -35,19 +35,23 @@ export function withoutTitles(
   const titles = above.filter((line) => contentOf(line) !== '' && !isPreamble(line));
   if (titles.length === 0) return lines;
 
-  // A last line with a digit, such as "web1,server", is a row and not a header.
+  // A line such as "web1,server" is a row and not a header.
   const header = lines[start]!;
   const hasRows = start < lines.length - 1;
-  if (!hasRows && /\d/.test(header.text)) return lines;
+  const namesOneColumn = counts[start] === 1;
+  if (/\d/.test(header.text) && (namesOneColumn || !hasRows)) return lines;
 
-  const warn = (message: string): void => listing.warn({ kind: 'title', message, hint: 'Put # before a title.' });
-
-  // A valid list keeps its meaning. For example, the title "Server list" is also a header of two columns.
   const locations = locateNodes(lines);
-  if (locations?.includes(header.where)) {
-    warn(`${header.where}: ${quoted(header)} was read as a node, but may be a header below ${quoted(titles[0]!)}`);
+  if (locations !== undefined && !locations.includes(header.where)) return lines;
+
+  // Below "Machine,Role", the line "alpha,server" may be a row too.
+  const otherHeader = namesOneColumn ? titles.find((line) => /^\D+[,;\t]\D+$/.test(contentOf(line))) : undefined;
+  if (locations !== undefined || otherHeader !== undefined) {
+    throw fail(
+      `${header.where}: ${quoted(header)} may be a node, or a header below the title ${quoted(otherHeader ?? titles[0]!)}`,
+      'Put # before a title. In a header, call the column of the IDs "id".',
+    );
   }
-  if (locations !== undefined) return lines;
 
   const isNode = (line: WrittenLine): boolean =>
     NGINX_SERVER.test(line.text) || [[header, line], [line]].some((list) => locateNodes(list)?.length);
@@ -62,7 +66,6 @@ export function withoutTitles(
 
   if (!hasRows) return [];
 
-  warn(`${titles[0]!.where}: skipped ${titles.map(quoted).join(', ')} above the header`);
   for (const line of titles) listing.ignored.push(`the title ${quoted(line)} at ${line.where}`);
   return [...above.filter(isPreamble), ...lines.slice(start)];
 }

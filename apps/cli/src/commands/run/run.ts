@@ -5,10 +5,12 @@ import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../.
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
 import { checkOutput } from '../../shared/file.js';
+import { checkHeap } from '../../shared/heap.js';
 import { htmlOption, writeHtml } from '../../shared/html.js';
 import { showLines } from '../../shared/key.js';
 import { Source } from '../../shared/source.js';
 import { count } from '../../shared/table.js';
+import { decodeUtf8 } from '../../shared/text.js';
 import { listActions } from './actions.js';
 import { readSavedTrace, type SavedTrace } from './saved-trace.js';
 
@@ -56,7 +58,9 @@ const runCommand: CommandSpec<Options> = {
     await checkOutput(html, [path]);
     const source = new Source(context, path!);
     const { name } = source;
-    const saved = readSavedTrace(await source.wholeText(MAX_BYTES), name);
+    const bytes = await source.whole(source.text(), MAX_BYTES);
+    checkHeap(name, heapBytesOf(bytes, { printsAll: last === undefined && (json || html === undefined) }));
+    const saved = readSavedTrace(decodeUtf8(bytes, name), name);
     if ('actions' in saved) return await listActions(context, saved, name, { html, last, json });
 
     const events = last === undefined ? saved.events : saved.events.slice(-last);
@@ -79,6 +83,19 @@ const runCommand: CommandSpec<Options> = {
     return broken === null ? EXIT.ok : EXIT.finding;
   },
 };
+
+/** Heap per byte and per value of a file, to parse it and to also print all of it. Measured on 100,000 events, plus a margin. */
+const PARSED_BYTES = { byte: 3, value: 50 };
+const PRINTED_BYTES = { byte: 6, value: 130 };
+
+/** Estimates the heap that a file needs. Commas separate its values. */
+function heapBytesOf(bytes: Uint8Array, { printsAll }: { readonly printsAll: boolean }): number {
+  let values = 1;
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] === 0x2c) values++;
+
+  const { byte, value } = printsAll ? PRINTED_BYTES : PARSED_BYTES;
+  return bytes.length * byte + values * value;
+}
 
 /** Rewrites the text of a violation, `invariant: detail`, for display. `--json` keeps the saved text. */
 const described = (text: string): string => text.replace(/^[^:]*/, (invariant) => describeInvariant(invariant));

@@ -54,7 +54,8 @@ const topCommand: CommandSpec<Options> = {
   ],
   async run(context, options, operands) {
     await checkOutput(options.out, [options.keys]);
-    const source = await openKeys(context, options);
+    const onlyCounts = options.out === undefined && operands.length === 0;
+    const source = await openKeys(context, options, { onlyCounts });
     if (source === undefined && operands.length === 0) {
       throw usageError(
         'there is nothing to count',
@@ -82,7 +83,7 @@ const topCommand: CommandSpec<Options> = {
 };
 
 async function readTop(context: Context, path: string, capacity: number | undefined): Promise<SpaceSaving> {
-  const top = await readSketch(context, path, 'dsys top --keys FILE', (bytes) => TopK.fromBytes(bytes));
+  const top = await readSketch(context, path, 'dsys top', (bytes) => TopK.fromBytes(bytes));
   if (top.algorithm !== 'space-saving') {
     throw inputError(
       `${path} is a list by a count-min sketch, not by SpaceSaving`,
