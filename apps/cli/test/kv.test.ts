@@ -225,11 +225,11 @@ test('etcdctl’s variables cause warnings, and do not change the target', async
 });
 
 describe('serve', () => {
-  const serve = async (flags: string, given?: Given) =>
-    dsys(
-      `kv serve --cluster c --id n1 --dir ${newPath()} --listen 127.0.0.1:0 ${flags.replace('PEER', `127.0.0.1:${await freePort()}`)}`,
-      given,
-    );
+  async function serve(flags: string, given?: Given) {
+    const listen = /--listen(?:-client-urls)? /.test(flags) ? '' : '--listen 127.0.0.1:0';
+    const rest = flags.replace('PEER', `127.0.0.1:${await freePort()}`);
+    return dsys(`kv serve --cluster c --id n1 --dir ${newPath()} ${listen} ${rest}`, given);
+  }
 
   test.each([
     ['--members n1', 2, 'not of the form ID=HOST:PORT'],

@@ -9,6 +9,7 @@ import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCou
 import { ByteReader, openEnvelope, peekEnvelope, readString } from '@dsys/codec';
 import { Ring, type RingDialect } from '@dsys/hashring';
 import { HyperLogLog, UltraLogLog } from '@dsys/hll';
+import { shellWord } from '../../shared/shell-word.js';
 import { percent } from '../../shared/table.js';
 import { dialectOf } from '../ring/dialect-names.js';
 import { cardinality, type Explanation, exactly, type Format } from './explanation.js';
@@ -144,7 +145,7 @@ const KINDS: Readonly<Record<string, (bytes: Uint8Array) => Explanation>> = {
         fingerprint: ring.fingerprint,
       },
       estimate: null,
-      notes: [`dsys ring takes it as --nodes${name === 'dsys' ? '' : `, with --dialect '${name}'`}.`],
+      notes: [`dsys ring takes it as --nodes${name === 'dsys' ? '' : `, with --dialect ${shellWord(name)}`}.`],
     };
   },
 };

@@ -151,6 +151,7 @@ export const MEMBER_FLAGS: Flags = {
   name: '--cluster',
   id: '--id',
   dir: '--dir',
+  maxFormatLevel: '--max-format-level',
   members: ['an address in --members', PEER_HINT],
   listen: ['--peer-listen', PEER_HINT],
   secret: 'the secret',
