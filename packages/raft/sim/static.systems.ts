@@ -66,12 +66,16 @@ export const systems = systemTable(DEFAULTS, {
   /** Raft as in the paper, without pre-vote. Terms rise quickly, and leaders change often. */
   'raft-plain': { system: raftSystem({ options: { preVote: false, checkQuorum: false } }) },
 
-  /** Halfway through enabling pre-vote: only one of two nodes uses it. */
+  /**
+   * Halfway through enabling pre-vote: only one of two nodes uses it. If the other one is outdated, each of its terms
+   * restarts the first one's timer until that node's disk backoff has decayed, so recovery can take longer.
+   */
   'raft-mixed': {
     system: raftSystem({
       nodes: 2,
       optionsOf: (id) => ({ preVote: id === 'n1' }),
     }),
+    options: { ...RUN, recoveryUs: 20_000_000 },
   },
 
   /**
