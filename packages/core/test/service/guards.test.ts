@@ -78,6 +78,13 @@ test.each([
     id: 'n1',
     clusterId,
     node: { status: () => ({ leader: 'n1', members: null, followers: [] }) },
+    // The joiner does not answer the question about its release, which is no refusal.
+    sender: {
+      name: 'c',
+      clock: new ManualClock(),
+      signal: new AbortController().signal,
+      network: { request: () => Promise.reject(new Error('down')) },
+    },
     levels: { objectionTo: async () => null },
     registry: () => registry,
     sync: async () => true,
