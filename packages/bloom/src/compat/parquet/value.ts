@@ -79,8 +79,9 @@ export function parquetKey(type: ParquetType, value: ParquetValue): Uint8Array {
     case 'INT96':
     case 'FIXED_LEN_BYTE_ARRAY':
       // The text of a UUID, a decimal or a time is not what such a column stores.
-      if (!isUint8Array(value))
+      if (!isUint8Array(value)) {
         throw wrongType('value', `the stored bytes of the ${type} column, as a Uint8Array`, value);
+      }
       return value;
     case 'BYTE_ARRAY':
       if (typeof value === 'number' || typeof value === 'bigint') {
