@@ -33,6 +33,7 @@ export const functions: Record<string, (key: Key) => string> = {
 
 /** Exports that are not hash functions of a single key: variants of the above, and helpers. */
 export const others: readonly string[] = [
+  'abortable',
   'copyString',
   'fnv1_64Lanes',
   'fnv1a_64Lanes',
