@@ -23,7 +23,7 @@ type Recording = Omit<Replayable, 'actions' | 'options'>;
 /** Invariants that only a simulation checks. */
 const NOT_REPLAYED: ReadonlySet<string> = /* @__PURE__ */ new Set([RECOVERS, STALLED, JUDGED]);
 
-/** Returns the result of a replay. Also warns if an upgrade may have changed the run, because nobody expects that. */
+/** Returns the result of a replay. Also warns if an upgrade may have changed the run, which is unexpected. */
 export function compared<W>(caller: string, run: Recording, performed: Performed<W>): ReplayedIn<W> {
   const { world, violation, happened, skipped } = performed;
   const mismatch = mismatchOf(run, performed);
