@@ -59,6 +59,8 @@ const COUNTER = { name: 'counter', state: { count: 0 }, commands: { add: (state)
 const SHARDED = defineSharded({ initial: () => ({ count: 0 }), commands: COUNTER.commands });
 const MEMBERS = { n1: '127.0.0.1:1' };
 
+const DEFINED = defineService({ state: COUNTER.state, commands: COUNTER.commands });
+
 export const rows: Rows = {
   paxos: (unknown) => paxos({ ...INSTANCE, ...unknown }),
   'paxos: quorums': (unknown) => paxos({ ...INSTANCE, quorums: { ...QUORUMS, ...unknown } }),
@@ -138,13 +140,12 @@ export const rows: Rows = {
   '/upgrade-testing mockCasUpgrade': (unknown) => mockCasUpgrade({ ...GROUP, ...unknown }),
 
   '/service replicate': (unknown) => replicate({ ...COUNTER, id: 'n1', members: MEMBERS, dir: 'unused', ...unknown }),
-  '/service replayData': (unknown) => replayData({ definition: defineService(COUNTER), path: 'unused', ...unknown }),
+  '/service replayData': (unknown) => replayData({ definition: DEFINED, path: 'unused', ...unknown }),
   '/service-testing testCluster': (unknown) => testCluster({ ...COUNTER, ...unknown }),
   '/service-testing testCluster: nodeOptions': (unknown) => testCluster({ ...COUNTER, nodeOptions: unknown }),
   '/service-testing replicateIn': (unknown) =>
     replicateIn({ transport: memoryNetwork().join('n1') }, { ...COUNTER, ...unknown }),
-  '/service-testing rehearseUpgrade': (unknown) =>
-    rehearseUpgrade({ from: defineService(COUNTER), to: defineService(COUNTER), ...unknown }),
+  '/service-testing rehearseUpgrade': (unknown) => rehearseUpgrade({ from: DEFINED, to: DEFINED, ...unknown }),
   '/shards replicateShard': (unknown) =>
     replicateShard(SHARDED, { name: 'c', id: 'n1', shard: 0, shards: [MEMBERS], dir: 'unused', ...unknown }),
   '/shards-testing testShardedCluster': (unknown) => testShardedCluster(SHARDED, unknown),
