@@ -29,7 +29,10 @@ async function make() {
   const libraries = members.filter(({ manifest }) => manifest.exports !== undefined);
   compile(ts, libraries);
   for (const { folder, manifest } of libraries) {
-    write(`${folder}/package.json`, JSON.stringify({ version: manifest.version, type: 'module' }));
+    // A package can import its own manifest by its name, to read its version.
+    const { name, version } = manifest;
+    const exports = { './package.json': './package.json' };
+    write(`${folder}/package.json`, JSON.stringify({ name, version, type: 'module', exports }));
     if (manifest.private) continue;
     for (const [specifier, module] of entriesOf({ folder, manifest })) {
       const entry = `entry/${specifier.slice('@dsys/'.length)}`;
