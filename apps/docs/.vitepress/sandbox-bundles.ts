@@ -6,7 +6,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BuildOptions, build } from 'esbuild';
+import { type BuildOptions, build, type Plugin as EsbuildPlugin } from 'esbuild';
 import type { Plugin } from 'vitepress';
 import { isBrowserEntry } from '../../../scripts/check/snippets/browser.js';
 import { DOCS, ROOT } from '../build/paths.js';
@@ -36,12 +36,23 @@ function inputOf(entries: Entries): BuildOptions {
   return { stdin: { contents: lines.join('\n'), resolveDir: ROOT }, format: 'cjs' };
 }
 
+/** A package reads its version from its manifest, which is no entry point of the sandbox. */
+const inlineManifests: EsbuildPlugin = {
+  name: 'inline-manifests',
+  setup({ onResolve }) {
+    onResolve({ filter: /^@dsys\/[^/]+\/package\.json$/ }, ({ path }) => ({
+      path: join(ROOT, 'packages', path.slice('@dsys/'.length)),
+    }));
+  },
+};
+
 async function bundle(name: string, input: BuildOptions) {
   const { outputFiles, metafile } = await build({
     ...input,
     absWorkingDir: ROOT,
     bundle: true,
     external: ['@dsys/*', 'node:*', 'vitest', 'fast-check'],
+    plugins: [inlineManifests],
     banner: { js: '"use strict";' },
     target: 'es2022',
     // Identifiers stay, because `console.log` prints the names of classes.
