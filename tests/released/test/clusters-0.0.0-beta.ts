@@ -9,7 +9,7 @@ export const text = (value: Uint8Array): string => new TextDecoder().decode(valu
 export const NO_TIMEOUT_MS = 600_000;
 
 /** The format level that a service must have reached when it accepts a call. */
-export const FORMAT_LEVEL = 6;
+export const FORMAT_LEVEL = 7;
 
 export const THREE: readonly string[] = ['n1', 'n2', 'n3'];
 export const FOUR: readonly string[] = [...THREE, 'n4'];
