@@ -14,7 +14,7 @@ const texts = defineService({
 function deploymentOf(members: readonly string[]): Deployment {
   useSymbolicKeys();
   // Frequent checkpoints make a member that is behind fetch the state.
-  return new Deployment({ checkpointSlots: 8 }, 4, members);
+  return new Deployment({ checkpointSlots: 8 }, undefined, members);
 }
 
 export const { system, options, judge, minimumActivity } = lastingFaultsSystem('pbft-lasting', {

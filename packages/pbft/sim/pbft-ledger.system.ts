@@ -2,7 +2,7 @@
  * Whole members and clients of a service. `npm run sim -- pbft-ledger`
  *
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
- * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3, and
+ * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3 or 4, and
  * switch under concurrent calls.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
@@ -17,6 +17,7 @@ import {
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { Transport } from '@dsys/transport';
+import { SERVICE_VERSION, UPGRADE_VERSION } from '../src/codec/limits.js';
 import { encodeOperation } from '../src/service/replicated/operation.js';
 import type { PbftMember, PbftServiceClient } from '../src/service/types.js';
 import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.js';
@@ -103,7 +104,7 @@ async function runMember(env: ServiceEnv, link: Transport): Promise<void> {
 /** Resolves with whether the call has ended before its timeout. */
 async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Promise<boolean> {
   const { audit, deployment, members, links } = env.shared as Shared;
-  const mayDiffer = [...members.values()].some(({ formatVersion }) => formatVersion === 4);
+  const mayDiffer = [...members.values()].some(({ formatVersion }) => formatVersion >= UPGRADE_VERSION);
   const name = pick<CallName>(env.random, mayDiffer ? ['pay', 'pay', 'count', 'refuse', 'report'] : ['pay', 'count']);
   const { requestBytes } = deployment.cluster;
   const isLarge =
@@ -128,7 +129,10 @@ async function callDuringUpgrade(env: ServiceEnv, db: Client): Promise<void> {
   do {
     await Promise.all([randomCall(env, db, false), randomCall(env, db, false)]);
     deployment.isConsentGiven = true;
-  } while (run.nowUs() < FAULTS_US && [...members.values()].every(({ formatVersion }) => formatVersion < 4));
+  } while (
+    run.nowUs() < FAULTS_US &&
+    [...members.values()].every(({ formatVersion }) => formatVersion < SERVICE_VERSION)
+  );
 }
 
 async function runClient(env: ServiceEnv, db: Client): Promise<void> {
@@ -137,7 +141,7 @@ async function runClient(env: ServiceEnv, db: Client): Promise<void> {
   const write = () => audit.check('pay', (id) => db.call.pay(id));
   processes.set(env.id, { env, endpoint: { health: () => db.health(), read, write } });
 
-  if (deployment.initialFormatVersion === 3) await callDuringUpgrade(env, db);
+  if (deployment.initialFormatVersion < SERVICE_VERSION) await callDuringUpgrade(env, db);
   for (let round = 0; round < ROUNDS && run.nowUs() < FAULTS_US; round++) {
     await Promise.all(Array.from({ length: pick(env.random, [1, 1, 3]) }, () => randomCall(env, db, true)));
     await env.clock.sleep(below(env.random, 1_000));
@@ -178,11 +182,12 @@ function probe(env: ServiceEnv): Promise<string | null> {
   });
 }
 
-/** Ends the run once every member has caught up at format version 4, and the cluster has been probed. */
+/** Ends the run once every member has caught up at the newest format version, and the cluster has been probed. */
 async function finish(env: ServiceEnv): Promise<void> {
   const { run, members, deployment, links, audit } = env.shared as Shared;
   const last = Math.max(...Array.from(members.values(), ({ node }) => node.status().executed));
-  const lags = ({ node, formatVersion }: PbftMember) => node.status().executed < last || formatVersion < 4;
+  const lags = ({ node, formatVersion }: PbftMember) =>
+    node.status().executed < last || formatVersion < SERVICE_VERSION;
   while ([...members.values()].some(lags)) await env.clock.sleep(500);
   if (run.nowUs() > FAULTS_US + RESUME_US) audit.problems.push('The service resumed too late.');
   if (deployment.initialFormatVersion === 3) env.note('covered', CASES.upgraded);
@@ -208,7 +213,7 @@ export const system: ServiceSystem<unknown> = {
     const { random } = run;
     const links = chance(random, 0.5) ? { ...randomLinks(random, [1, 5, 10, 100]), reportsActivity: false } : null;
     const limits = { checkpointSlots: CHECKPOINT_SLOTS, requestBytes: chance(random, 0.2) ? 1 << 20 : 1 << 16 };
-    const deployment = new Deployment(limits, chance(random, 0.25) ? 3 : 4);
+    const deployment = new Deployment(limits, pick(random, [3, 4, SERVICE_VERSION, SERVICE_VERSION]));
     deployment.isConsentGiven = false;
     const audit = new Audit();
     audits.set(run.nodes, audit);

@@ -17,6 +17,12 @@ export interface PbftEntry extends Entry {
    * @internal
    */
   readonly isUpgrade?: true;
+  /**
+   * A service's format version at this entry. The reply cache sets it.
+   *
+   * @internal
+   */
+  readonly formatVersion?: number;
 }
 
 /**

@@ -7,6 +7,7 @@ import { sha256Bytes } from '../../src/authentication/sha256.js';
 import { requestText } from '../../src/authentication/statement.js';
 import { PbftClient } from '../../src/clients/client.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../../src/cluster.js';
+import { SERVICE_VERSION } from '../../src/codec/limits.js';
 import { encodeRequest } from '../../src/codec/messages.js';
 import { SigningKey } from '../../src/keys/index.js';
 import { serviceClientOf } from '../../src/service/client.js';
@@ -61,12 +62,16 @@ interface Machine {
 export class Deployment {
   readonly cluster: Cluster;
   /** The functions with which the members answer requests for their consent. */
-  readonly consents = new Map<string, () => Uint8Array>();
+  readonly consents = new Map<string, (version: number) => Uint8Array>();
   readonly initialFormatVersion: number;
   /** While it is false, requests for consent get no answer. */
   isConsentGiven = true;
 
-  constructor(limits: Partial<PbftCluster>, initialFormatVersion = 4, members: readonly string[] = MEMBERS) {
+  constructor(
+    limits: Partial<PbftCluster>,
+    initialFormatVersion = SERVICE_VERSION,
+    members: readonly string[] = MEMBERS,
+  ) {
     const replicas = members.map((id) => ({ id, publicKey: publicKeyOf(id) }));
     this.cluster = checkCluster({ name: 'ledger', replicas, ...limits });
     this.initialFormatVersion = initialFormatVersion;
@@ -86,7 +91,8 @@ export class Deployment {
       markKeyUsed: async () => undefined,
       consents: {
         serve: (consent) => void consents.set(id, consent),
-        request: async (position) => (this.isConsentGiven && consents.get(cluster.ids[position]!)?.()) || NO_CONSENT,
+        request: async (position, version) =>
+          (this.isConsentGiven && consents.get(cluster.ids[position]!)?.(version)) || NO_CONSENT,
       },
       credentials: new CredentialMonitor(),
       release: () => machine.clientTransport.close(),

@@ -29,7 +29,7 @@ import {
   type Vote,
   type Vouch,
 } from '../message.js';
-import { consentsIn, isUpgrade } from '../reconfiguration/format-upgrade.js';
+import { consentsIn, isUpgrade, versionIn } from '../reconfiguration/format-upgrade.js';
 import { approvedChangeIn } from '../reconfiguration/request.js';
 import type { Transition } from '../reconfiguration/types.js';
 import { vouchedIn } from './certificates.js';
@@ -221,7 +221,7 @@ class Visitor {
     const consents = consentsIn(this.cluster, request);
     if (consents === null) throw invalid('upgrade', 'the consent of every replica of this epoch', 'another');
     for (const [replica, signature] of consents.entries()) {
-      this.as(replica, () => consentText(this.cluster, replica), signature);
+      this.as(replica, () => consentText(this.cluster, versionIn(request.operation), replica), signature);
     }
   }
 

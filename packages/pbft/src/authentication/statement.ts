@@ -34,7 +34,7 @@ import {
 } from '@dsys/codec';
 import { type Cluster, mustBeCluster } from '../cluster.js';
 import { writeDigest } from '../codec/fields.js';
-import { DIGEST_BYTES, UPGRADE_VERSION, VERSION } from '../codec/limits.js';
+import { DIGEST_BYTES, VERSION } from '../codec/limits.js';
 import { CHANGE, CHECKPOINT_ID } from '../codec/reconfiguration.js';
 import type { Checkpoint, NewView, Request, Suspicion, ViewChange, Vote, Vouch } from '../message.js';
 import type { CheckedChange, CheckpointId } from '../reconfiguration/types.js';
@@ -223,9 +223,9 @@ export function approvalText(cluster: Cluster, change: CheckedChange, replica: n
   return writer.finish();
 }
 
-export function consentText(cluster: Cluster, replica: number): Uint8Array {
+export function consentText(cluster: Cluster, version: number, replica: number): Uint8Array {
   const writer = startReplicaStatement(cluster, 'consent', replica);
-  writeU8(writer, UPGRADE_VERSION);
+  writeU8(writer, version);
   return writer.finish();
 }
 

@@ -5,14 +5,14 @@
  *
  * The prefix is present in every epoch after 0, and whenever a batch holds a reconfiguration. A release that cannot
  * reconfigure therefore never reads either. A batch with a bundled request has the prefix too, and version 3. One with
- * a format upgrade has version 4.
+ * a format upgrade has the version that the upgrade activates.
  */
 import { type ByteReader, type ByteWriter, readU8, writeU8 } from '@dsys/codec';
 import type * as f from '@dsys/codec/schema';
 import { isBundled } from '../bundles/bundle.js';
 import { type InEpoch, isReconfiguration, type Request } from '../message.js';
-import { isUpgrade } from '../reconfiguration/format-upgrade.js';
-import { BUNDLE_VERSION, UPGRADE_VERSION } from './limits.js';
+import { isUpgrade, versionIn } from '../reconfiguration/format-upgrade.js';
+import { BUNDLE_VERSION } from './limits.js';
 import { EPOCH } from './reconfiguration.js';
 
 const PREFIX_KIND = 255;
@@ -29,7 +29,7 @@ export const hasEpochPrefix = (value: Encodable): boolean => versionOfContents(v
 /** The lowest format version that can hold the epoch and the requests of a message or record. */
 export function versionOfContents({ epoch = 0, batch, requests }: Encodable): number {
   const all = batch ?? requests;
-  if (all?.some(isUpgrade)) return UPGRADE_VERSION;
+  if (all?.some(isUpgrade)) return Math.max(...all.filter(isUpgrade).map(({ operation }) => versionIn(operation)));
   if (all?.some(isBundled)) return BUNDLE_VERSION;
   return epoch > 0 || all?.some(isReconfiguration) ? 2 : 1;
 }

@@ -5,6 +5,7 @@
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import { type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
 import { requestDigest } from '../authentication/digest.js';
+import { PROBE_TIMESTAMP } from '../clients/probe.js';
 import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.js';
 import type { Cluster } from '../cluster.js';
 import { decodeRequests } from '../codec/bundles.js';
@@ -29,11 +30,18 @@ export interface ServeClientsOptions {
    * @defaultValue 8 MiB
    */
   readonly maxBytesPerClient?: number;
+  /**
+   * Called before each request other than a probe, which waits for the result.
+   *
+   * @internal
+   */
+  readonly beforeCall?: () => Promise<void> | undefined;
 }
 
 const OPTION_NAMES: OptionNames<ServeClientsOptions> = {
   maxRequestsPerClient: true,
   maxBytesPerClient: true,
+  beforeCall: true,
 };
 
 /** Maximum number and size of the requests in flight of all clients. Beyond these, clients must retry later. */
@@ -65,11 +73,11 @@ export function serveClients(
   transport: WatchedTransport,
   options: ServeClientsOptions = {},
 ): () => Promise<void> {
-  const { maxRequestsPerClient = 128, maxBytesPerClient = 8 << 20 } = resolveOptions(
-    'serveClients',
-    options,
-    OPTION_NAMES,
-  );
+  const {
+    maxRequestsPerClient = 128,
+    maxBytesPerClient = 8 << 20,
+    beforeCall,
+  } = resolveOptions('serveClients', options, OPTION_NAMES);
   if (typeof node?.request !== 'function') throw wrongType('node', 'a PbftNode', node);
   if (typeof transport?.on !== 'function') {
     throw wrongType('transport', 'a transport that emits connection events', transport);
@@ -104,6 +112,12 @@ export function serveClients(
   const large = new LargeResults();
 
   async function serve(bytes: Uint8Array, requests: readonly Request[], signal: AbortSignal): Promise<Reply> {
+    const hold = requests.some(({ timestamp }) => timestamp !== PROBE_TIMESTAMP) ? beforeCall?.() : undefined;
+    if (hold !== undefined) {
+      await hold;
+      if (signal.aborted) return rejectionOf({ outcome: 'unknown' }, node.view);
+    }
+
     const { view } = node;
     const digestOf = (request: Request) => requestDigest(node.configuration(), request);
     const kept = requests.length === 1 && !large.isEmpty ? large.take(digestOf(requests[0]!)) : undefined;

@@ -153,6 +153,7 @@ interface Parts extends BackupParts {
   readonly admission: Admission;
   readonly contact: PeerContact;
   readonly formatVersion: () => number;
+  readonly hasCommands: () => boolean;
 }
 
 /**
@@ -306,7 +307,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
         now,
         view: () => core.state.view,
       });
-      const { formatVersion } = cached;
+      const { formatVersion, hasCommands } = cached;
       return new PbftNode({
         driver,
         guard,
@@ -315,6 +316,7 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
         contact,
         clock,
         formatVersion,
+        hasCommands,
         snapshots: storage.snapshots,
       });
     } catch (error) {
@@ -364,6 +366,15 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
    */
   get formatVersion(): number {
     return this.parts.formatVersion();
+  }
+
+  /**
+   * Whether a client's command has been executed, in this process or before its snapshot.
+   *
+   * @internal
+   */
+  get hasCommands(): boolean {
+    return this.parts.hasCommands();
   }
 
   /**

@@ -1,25 +1,31 @@
 /**
- * The request that switches a service to format version 4. Like a reconfiguration, it has no client, and its timestamp
- * is the epoch. It does not end the epoch, so clients never see it.
+ * The request that switches a service to a newer format version. Like a reconfiguration, it has no client, and its
+ * timestamp is the epoch. It does not end the epoch, so clients never see it.
  *
- *     version 4 │ the signed consent of each replica, in the order of the configuration
+ *     version │ the signed consent of each replica, in the order of the configuration
  *
  * Guarantee: it is ordered only if every honest replica can execute it. A quorum of consents would not do, because the
  * Byzantine replicas in that quorum could then halt the cluster by withholding their votes.
  */
 import { joinBytes } from '@dsys/codec';
 import type { Cluster } from '../cluster.js';
-import { SIGNATURE_BYTES, UPGRADE_VERSION } from '../codec/limits.js';
+import { SERVICE_VERSION, SIGNATURE_BYTES, UPGRADE_VERSION } from '../codec/limits.js';
 import { isReconfiguration, type Request, UNSIGNED } from '../message.js';
+
+/** Whether an upgrade request can activate this version. */
+export const isUpgradeVersion = (version: number): boolean => version >= UPGRADE_VERSION && version <= SERVICE_VERSION;
+
+/** Returns the version that the operation of an upgrade request activates. */
+export const versionIn = (operation: Uint8Array): number => operation[0]!;
 
 /** The operation of a configuration change starts with 0 or 1. */
 export const isUpgrade = (request: Request): boolean =>
-  isReconfiguration(request) && request.operation[0] === UPGRADE_VERSION;
+  isReconfiguration(request) && isUpgradeVersion(versionIn(request.operation));
 
-export const upgradeRequest = (epoch: number, consents: readonly Uint8Array[]): Request => ({
+export const upgradeRequest = (version: number, epoch: number, consents: readonly Uint8Array[]): Request => ({
   client: '',
   timestamp: epoch,
-  operation: joinBytes([Uint8Array.of(UPGRADE_VERSION), ...consents]),
+  operation: joinBytes([Uint8Array.of(version), ...consents]),
   signature: UNSIGNED,
 });
 

@@ -30,7 +30,8 @@ import {
   writeString,
   writeVarint,
 } from '@dsys/codec';
-import { FIRST_SERVICE_VERSION, MAX_CLIENT_BYTES, UPGRADE_VERSION } from '../codec/limits.js';
+import { FIRST_SERVICE_VERSION, MAX_CLIENT_BYTES, SERVICE_VERSION, UPGRADE_VERSION } from '../codec/limits.js';
+import { isUpgradeVersion, versionIn } from '../reconfiguration/format-upgrade.js';
 import type { PbftEntry } from '../types.js';
 import { EncodingCache, type Executed, writeExecuted } from './encoding-cache.js';
 import { LocalResults } from './local-results.js';
@@ -94,15 +95,28 @@ export class ClientTable {
     this.version = rules?.initialVersion ?? FIRST_SERVICE_VERSION;
   }
 
+  /** Whether no command has been executed yet. */
+  get isEmpty(): boolean {
+    return this.clients.size === 0;
+  }
+
+  /** Returns the entry that was just classified, as the state machine receives it. */
+  forExecution(entry: PbftEntry): PbftEntry {
+    if (this.rules === undefined) return entry;
+    // A spread that adds a field is several times slower in V8.
+    const { index, bytes, client, timestamp } = entry;
+    return { index, bytes, client, timestamp, formatVersion: this.version };
+  }
+
   /** Classifies an entry, and records it if it is new. */
   classify({ client, timestamp, bytes, isUpgrade }: PbftEntry): Verdict {
     if (isUpgrade) {
-      this.version = UPGRADE_VERSION;
+      this.version = Math.max(this.version, versionIn(bytes)); // An earlier upgrade can be ordered again.
       return respond({ outcome: 'executed', result: new Uint8Array(0) });
     }
 
     // A client's probe has the timestamp 0 and random bytes, which may look like a query.
-    if (this.version === UPGRADE_VERSION && timestamp > 0 && this.rules?.isQuery(bytes)) return { type: 'query' };
+    if (this.version >= UPGRADE_VERSION && timestamp > 0 && this.rules?.isQuery(bytes)) return { type: 'query' };
 
     const of = this.clients.get(client) ?? {
       floor: 0,
@@ -195,7 +209,7 @@ export class ClientTable {
   /** Writes the same bytes that `encode` returns. */
   write(writer: ByteWriter): void {
     const begin = writer.length;
-    if (this.version === UPGRADE_VERSION) {
+    if (this.version >= UPGRADE_VERSION) {
       // Earlier tables have no version. Their decoder reads this as an empty table with trailing bytes, and refuses it.
       writeVarint(writer, 0);
       writeVarint(writer, this.version);
@@ -255,8 +269,8 @@ function forgetResults(client: Client, keep: Executed, local: LocalResults | und
 function readVersion(reader: ByteReader): number {
   readVarint(reader, 'prefix');
   const version = readVarint(reader, 'version');
-  if (version !== UPGRADE_VERSION) {
-    throw reader.invalid('version', `${UPGRADE_VERSION}`, version, 'decode-unknown-version');
+  if (!isUpgradeVersion(version)) {
+    throw reader.invalid('version', `${UPGRADE_VERSION} to ${SERVICE_VERSION}`, version, 'decode-unknown-version');
   }
   return version;
 }
@@ -288,9 +302,16 @@ export function classifyAll(
   table: ClientTable,
   entries: readonly PbftEntry[],
 ): { readonly toExecute: readonly PbftEntry[]; resultsOf(executed: readonly Uint8Array[]): Uint8Array[] } {
-  const verdicts = entries.map((entry) => table.classify(entry));
+  const verdicts: Verdict[] = [];
+  const toExecute: PbftEntry[] = [];
+  for (const entry of entries) {
+    const verdict = table.classify(entry);
+    verdicts.push(verdict);
+    if (verdict.type === 'execute' || verdict.type === 'query') toExecute.push(table.forExecution(entry));
+  }
+
   return {
-    toExecute: entries.filter((_, i) => verdicts[i]!.type === 'execute' || verdicts[i]!.type === 'query'),
+    toExecute,
     resultsOf(executed) {
       let at = 0;
       const results = verdicts.map((verdict) => {

@@ -12,7 +12,7 @@ import { ClientTable, classifyAll, type ServiceRules } from './table.js';
 export function withClients(
   stateMachine: StateMachine,
   rules?: ServiceRules,
-): StateMachine & { formatVersion(): number } {
+): StateMachine & { formatVersion(): number; hasCommands(): boolean } {
   if (typeof stateMachine?.apply !== 'function') {
     throw wrongType('stateMachine', 'an object with apply, snapshot, restore', stateMachine);
   }
@@ -27,6 +27,7 @@ export function withClients(
   let table = new ClientTable(rules);
   return {
     formatVersion: () => table.version,
+    hasCommands: () => !table.isEmpty,
     apply(entries: readonly Entry[]) {
       const { toExecute, resultsOf } = classifyAll(table, entries as readonly PbftEntry[]);
       const executed = toExecute.length === 0 ? [] : stateMachine.apply(toExecute);

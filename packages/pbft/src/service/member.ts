@@ -26,7 +26,6 @@ import {
 import type { NodeId, Transport, WatchedTransport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 import type { Cluster } from '../cluster.js';
-import { UPGRADE_VERSION } from '../codec/limits.js';
 import { serveClients } from '../driver/client-server.js';
 import { PbftNode, type PbftNodeOptions } from '../driver/pbft-node.js';
 import type { SigningKey } from '../keys/index.js';
@@ -103,8 +102,8 @@ export async function startMember(settings: MemberSettings, environment: MemberE
   const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine });
   await verifier?.start(node, environment.signal);
 
-  const stopServing = serveClients(node, environment.clientTransport);
-  const upgrader = new FormatUpgrader({ node, key, consents, clock, log });
+  const upgrader = new FormatUpgrader({ node, key, consents, clock, log, maxVersion: settings.maxFormatVersion });
+  const stopServing = serveClients(node, environment.clientTransport, { beforeCall: () => upgrader.beforeCall() });
   const events = new Emitter<Pick<ServiceEvents, 'closed'>>(['closed']);
   let closing: Promise<void> | undefined;
 
@@ -146,7 +145,7 @@ export async function startMember(settings: MemberSettings, environment: MemberE
 
   observeMember(member, metrics, log);
   credentials.start(metrics);
-  if (settings.maxFormatVersion === UPGRADE_VERSION) upgrader.start();
+  upgrader.start();
   return member;
 }
 

@@ -3,7 +3,7 @@ import { resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import type { Log } from '@dsys/core/driver';
 import { DEFINITION_NAMES, type Handlers, logOf, type UncheckedDefinition } from '@dsys/core/service/internal';
-import { FIRST_SERVICE_VERSION, UPGRADE_VERSION } from '../codec/limits.js';
+import { FIRST_SERVICE_VERSION, SERVICE_VERSION } from '../codec/limits.js';
 import { pbftHandlersOf } from './replicated/definition.js';
 import type { PbftMemberOptions } from './types.js';
 
@@ -34,12 +34,12 @@ export interface MemberSettings
 }
 
 export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinition): MemberSettings {
-  const { accept, nodeOptions = {}, metrics, maxFormatVersion = UPGRADE_VERSION } = options;
+  const { accept, nodeOptions = {}, metrics, maxFormatVersion = SERVICE_VERSION } = options;
   const handlers = pbftHandlersOf(options);
   if (Object.prototype.toString.call(accept) !== '[object Function]') {
     throw wrongType('accept', 'a synchronous function (caller, name, args) that returns true for a valid call', accept);
   }
   resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES);
-  checkInteger('maxFormatVersion', maxFormatVersion, FIRST_SERVICE_VERSION, UPGRADE_VERSION);
+  checkInteger('maxFormatVersion', maxFormatVersion, FIRST_SERVICE_VERSION, SERVICE_VERSION);
   return { handlers, accept, maxFormatVersion, nodeOptions, metrics, log: logOf(options.log) };
 }

@@ -58,7 +58,7 @@ test.each([
 test('a message is rejected in any version other than that of its kind', () => {
   for (const [name, message] of Object.entries(ALL_MESSAGES)) {
     const [own, ...rest] = encode(message);
-    for (const version of [1, 2, 3, 4].filter((each) => each !== own))
+    for (const version of [1, 2, 3, 4, 5].filter((each) => each !== own))
       expect(() => decode(Uint8Array.of(version, ...rest)), name).toThrow(
         expect.objectContaining({ name: 'DecodeError' }),
       );

@@ -1,4 +1,4 @@
-/** The request that switches a service to format version 4. */
+/** The request that switches a service to a newer format version. */
 import { expect, test } from 'vitest';
 import { batchDigest } from '../../src/authentication/digest.js';
 import { signaturesOfRequests } from '../../src/authentication/signing.js';
@@ -11,27 +11,32 @@ import { reconfigurationRequest } from '../../src/reconfiguration/request.js';
 import { Replica, signature, signers } from './replica.js';
 
 const consents = (count: number) => Array.from({ length: count }, (_, i) => new Uint8Array(64).fill(i + 1));
-const UPGRADE = upgradeRequest(0, consents(4));
+const UPGRADE = upgradeRequest(4, 0, consents(4));
+const SECOND_UPGRADE = upgradeRequest(5, 0, consents(4));
 const CHANGE = reconfigurationRequest(0, {
   change: { replaceReplica: null, addClients: [], removeClients: ['c1'] },
   signatures: [],
 });
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 
-test('an upgrade needs the signature of each replica', () => {
+test.each([4, 5])('an upgrade to version %i needs the signature of each replica for that version', (version) => {
   const { cluster } = new Replica();
-  expect(signaturesOfRequests(cluster, [UPGRADE])).toMatchObject(
-    consents(4).map((each, i) => ({ signer: { id: `n${i + 1}` }, text: consentText(cluster, i), signature: each })),
+  expect(signaturesOfRequests(cluster, [upgradeRequest(version, 0, consents(4))])).toMatchObject(
+    consents(4).map((each, i) => ({
+      signer: { id: `n${i + 1}` },
+      text: consentText(cluster, version, i),
+      signature: each,
+    })),
   );
-  expect(hex(consentText(cluster, 0))).toBe(
-    '09647379732d70626674010ee96321940352db28776141ce587c9269be833d7c8e01f189419b5cbde33256ed026e3104',
+  expect(hex(consentText(cluster, version, 0))).toBe(
+    `09647379732d70626674010ee96321940352db28776141ce587c9269be833d7c8e01f189419b5cbde33256ed026e310${version}`,
   );
 });
 
 test.each([
-  ['only a quorum of consents', upgradeRequest(0, consents(3))],
-  ['too many consents', upgradeRequest(0, consents(5))],
-  ['another epoch', upgradeRequest(1, consents(4))],
+  ['only a quorum of consents', upgradeRequest(4, 0, consents(3))],
+  ['too many consents', upgradeRequest(4, 0, consents(5))],
+  ['another epoch', upgradeRequest(4, 1, consents(4))],
 ])('an upgrade with %s is refused', (_, request) => {
   const replica = new Replica();
   expect(() => signaturesOfRequests(replica.cluster, [request])).toThrow('consent');
@@ -46,12 +51,31 @@ test('the same bytes from a client are no upgrade', () => {
   ]);
 });
 
-test('a message with an upgrade has version 4, so that earlier releases refuse it', () => {
+test('only versions 4 and 5 are upgrades', () => {
+  const versions = [3, 4, 5, 6];
+  expect(versions.filter((version) => isUpgrade(upgradeRequest(version, 0, consents(4))))).toEqual([4, 5]);
+});
+
+test.each([
+  [4, '04942163e9ff00010100000081020401'],
+  [5, '05942163e9ff00010100000081020501'],
+])('a message with an upgrade to version %i has that version, so that earlier releases refuse it', (version, start) => {
   const { cluster } = new Replica();
-  const message = { type: 'requests', requests: [UPGRADE] } as const;
+  const message = { type: 'requests', requests: [upgradeRequest(version, 0, consents(4))] } as const;
   const bytes = encodeMessage(cluster, message);
-  expect(hex(bytes.subarray(0, 16))).toBe('04942163e9ff00010100000081020401');
+  expect(hex(bytes.subarray(0, 16))).toBe(start);
   expect(decodeMessage(cluster, bytes)).toEqual(message);
+});
+
+test('a log record has the version of its highest upgrade', () => {
+  const { cluster } = new Replica();
+  const versionOf = (...batch: (typeof UPGRADE)[]) => {
+    const vote = { view: 0, sequence: 1, digest: batchDigest(cluster, batch), replica: 0, signature };
+    return encodeRecords([{ type: 'proposal', vote, batch }])[0]![0];
+  };
+  expect([versionOf(UPGRADE), versionOf(UPGRADE, SECOND_UPGRADE), versionOf(SECOND_UPGRADE, UPGRADE)]).toEqual([
+    4, 5, 5,
+  ]);
 });
 
 test('a batch with any mix of request kinds reads back from a message and from a log record', () => {
@@ -61,7 +85,7 @@ test('a batch with any mix of request kinds reads back from a message and from a
     cluster,
     encodeBundle(cluster, 'c1', calls, () => signature),
   );
-  const kinds = [[], [{ ...calls[0]!, client: 'c2', signature }], bundled, [CHANGE], [UPGRADE]];
+  const kinds = [[], [{ ...calls[0]!, client: 'c2', signature }], bundled, [CHANGE], [UPGRADE], [SECOND_UPGRADE]];
   for (const batch of kinds.flatMap((a) => kinds.flatMap((b) => kinds.map((c) => [...a, ...b, ...c])))) {
     const vote = { view: 0, sequence: 1, digest: batchDigest(cluster, batch), replica: 0, signature };
     const message = { type: 'prePrepare', vote, batch } as const;

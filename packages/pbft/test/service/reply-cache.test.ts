@@ -67,7 +67,23 @@ test('the rules change at the upgrade entry, even within a batch, and a snapshot
   const copy = restored(table);
   expect([copy.version, table.clone().version]).toEqual([4, 4]);
   expect(apply(copy, [command(2), command(3)])).toEqual([failure('before'), encodeThrown(FAILURE_MARKER)]);
-  expect(() => ClientTable.decode(Uint8Array.of(0, 5, 0))).toThrow('version');
+  expect(() => ClientTable.decode(Uint8Array.of(0, 6, 0))).toThrow('version');
+  expect(() => ClientTable.decode(Uint8Array.of(0, 3, 0))).toThrow('version');
+});
+
+test('each entry is executed at the version of its position in the batch, and a replayed upgrade does not lower it', () => {
+  const table = tableAt(3);
+  const toFive = { ...UPGRADE, bytes: Uint8Array.of(5) };
+  const batch = [command(1), UPGRADE, command(2), toFive, query(3), UPGRADE, command(4)];
+  expect(classifyAll(table, batch).toExecute.map(({ formatVersion }) => formatVersion)).toEqual([3, 4, 5, 5]);
+});
+
+test('a snapshot keeps version 5, whose rules are those of version 4', () => {
+  const table = tableAt(5);
+  apply(table, [query(1)], [VALUE]);
+  expect([hex(table), restored(table).version, table.isEmpty]).toEqual(['000500', 5, true]);
+  apply(table, [command(1)], [failure('mine')]);
+  expect([apply(restored(table), [command(1)]), table.isEmpty]).toEqual([[encodeThrown(FAILURE_MARKER)], false]);
 });
 
 test.each([3, 4])('at version %i, a retry gets a result that larger ones have evicted', (version) => {

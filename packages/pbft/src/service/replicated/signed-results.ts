@@ -1,7 +1,7 @@
 /**
  * Decides which part of a result checkpoints cover.
  *
- *                       format version 3                              format version 4
+ *                       format version 3                              from format version 4
  *     command's result  signed                                        signed
  *     command's error   signed; only the name of a built-in error     a fixed marker
  *     query             like a command                                nothing
