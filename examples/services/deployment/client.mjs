@@ -6,7 +6,6 @@ const client = await connect({
   name: env.CLUSTER,
   members: Object.fromEntries(env.MEMBERS.split(',').map((member) => member.split('='))),
   secret: env.CLIENT_SECRET,
-  pinCluster: true, // If an empty cluster replaces this one, calls fail instead of reading an empty list.
 });
 for (const name of process.argv.slice(2)) await client.call.add(name);
 console.log((await client.query.list()).join('\n'));

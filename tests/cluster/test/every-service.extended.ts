@@ -229,7 +229,7 @@ describeWith([OPENSSL], 'every service', () => {
     // The quorum store's client protocol has no cluster ID.
     if (name === 'quorum') return;
 
-    test.each([false, true])('a client with pinCluster: %s reports a replaced cluster', async (pinCluster) => {
+    test.each([false, undefined])('a client with pinCluster: %s reports a replaced cluster', async (pinCluster) => {
       const { start, mount } = await newDeployment();
       const { telemetry, lines } = newTelemetry();
       let member = await start('member', 'first');
@@ -246,8 +246,8 @@ describeWith([OPENSSL], 'every service', () => {
       expect(errors()).toEqual([]);
 
       await restartOn('empty');
-      if (pinCluster) {
-        const refusal = { name: 'NotApplied', code: 'rejected', message: expect.stringContaining('pinCluster is set') };
+      if (pinCluster === undefined) {
+        const refusal = { name: 'NotApplied', code: 'rejected', message: expect.stringContaining('refuses the new') };
         await expect(call!()).rejects.toMatchObject(refusal);
         expect(codesOf(subject.health().reasons)).toContain('cluster-replaced');
       } else {

@@ -100,9 +100,9 @@ export interface ConnectOptions extends SecurityOptions, ClientTelemetryOptions 
   /**
    * Whether to refuse a cluster that replaces the one to which the client first connected, as when all members start on
    * empty disks. Calls are then rejected with `NotApplied`, and the client is not ready until its own cluster returns.
-   * Otherwise the client moves to the new cluster, logs an error, and warns with `cluster-replaced`.
+   * With `false`, the client moves to the new cluster, logs an error, and warns with `cluster-replaced`.
    *
-   * @defaultValue `false`
+   * @defaultValue `true`
    */
   readonly pinCluster?: boolean | undefined;
   /**

@@ -6,7 +6,7 @@ import type { Log } from '../../driver/telemetry/hooks.js';
 import { observeWarnings } from '../telemetry/member-telemetry.js';
 import { STATE_UNIT } from '../telemetry/meter-slot.js';
 import { MetricSet } from '../telemetry/metric-set.js';
-import { ClusterReplacement } from './cluster-replacement.js';
+import { ClusterReplacement, pinClusterOf } from './cluster-replacement.js';
 
 export interface ClientMonitorOptions {
   readonly log?: Log | undefined;
@@ -44,7 +44,7 @@ export class ClientMonitor {
     this.options = options;
     this.metrics = options.metrics ?? new MetricSet();
     this.credentials = options.credentials ?? new CredentialMonitor();
-    this.replacement = new ClusterReplacement(options.pinCluster ?? false, options.log);
+    this.replacement = new ClusterReplacement(pinClusterOf(options.pinCluster), options.log);
   }
 
   /** Defines the gauges, and starts to log certificate warnings. */

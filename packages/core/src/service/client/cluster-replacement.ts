@@ -1,6 +1,6 @@
 /**
  * What a client does when another cluster has replaced its own, as when all members have started on empty disks. The new
- * cluster can lack everything that the client has written, so the client never moves to it silently.
+ * cluster can lack everything that the client has written, so the client refuses it, unless `pinCluster` is false.
  */
 import { wrongType } from '@dsys/codec';
 import type { HealthIssue } from '../../driver/telemetry/health.js';
@@ -10,11 +10,11 @@ export const CLUSTER_REPLACED = 'cluster-replaced';
 
 const PROBLEM =
   "A cluster with another ID has replaced this client's cluster, and may lack its data. If the members have lost their volumes, start them on the old ones, or restore a backup.";
-const MOVED = `${PROBLEM} This client now uses the new cluster. Restart the client to clear this warning, and set pinCluster to refuse such a change.`;
-const REFUSED = `${PROBLEM} This client refuses the new cluster, because pinCluster is set. To use it, restart the client.`;
+const MOVED = `${PROBLEM} This client now uses the new cluster. Restart the client to clear this warning, and remove pinCluster: false to refuse such a change.`;
+const REFUSED = `${PROBLEM} This client refuses the new cluster. If that is the right one, as after a restore, restart the client.`;
 
 /** Validates the `pinCluster` option. */
-export function pinClusterOf(given: unknown = false): boolean {
+export function pinClusterOf(given: unknown = true): boolean {
   if (typeof given !== 'boolean') throw wrongType('pinCluster', 'a boolean', given);
   return given;
 }

@@ -210,7 +210,7 @@ describe('a command', () => {
 
   test.each([
     [false, 7, { ready: true, warnings: [{ code: 'cluster-replaced' }] }],
-    [true, 'NotApplied rejected', { ready: false, reasons: [{ code: 'cluster-replaced' }, { code: 'unreachable' }] }],
+    [undefined, 'NotApplied rejected', { ready: false, reasons: [{ code: 'cluster-replaced' }, { code: 'unreachable' }] }],
   ])('to a replaced cluster, with pinCluster: %s, has the outcome %s', async (pinCluster, expected, health) => {
     let clusterId = 'c';
     const { sender, advance } = scriptedNetwork((request) => {
@@ -245,7 +245,7 @@ describe('a command', () => {
       clusterId = 'empty';
       return 'lost';
     });
-    const parts = { ...sender, members: peers(...TWO), random: () => 0, timeoutMs: 500, pinCluster: true };
+    const parts = { ...sender, members: peers(...TWO), random: () => 0, timeoutMs: 500 };
     const client = await startClient<{ add(state: object): number }, object>(parts);
     const outcome = observed(client.call.add());
     for (let i = 0; i < 7; i++) await advance(100);

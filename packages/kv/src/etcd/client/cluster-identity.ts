@@ -2,9 +2,9 @@
  * Decides which cluster a client belongs to. It starts with the first one that answers, and must not move to another by
  * accident: that cluster would lack its keys, and grant the locks that others hold.
  *
- * A restored or recreated cluster has a new ID. The client moves to it only if no endpoint answers for the old cluster,
+ * A restored or recreated cluster has a new ID. It counts as a replacement only if no endpoint answers for the old cluster,
  * and the new one either has taken over an endpoint of the old one, or has the revision of a recent restore.
- * It reports the move, or refuses it if `pinCluster` is set.
+ * The client reports a replacement, and moves to it only if `pinCluster` is false.
  */
 import type { Clock } from '@dsys/core/driver';
 import type { ClusterReplacement } from '@dsys/core/service/internal';

@@ -20,9 +20,9 @@ async function endpoint(header: typeof OLD | null) {
   return { ...server, restartAs };
 }
 
-async function setUp(second: typeof OLD | null, pinCluster = false) {
+async function setUp(second: typeof OLD | null, options: object = { pinCluster: false }) {
   const servers = [await endpoint(OLD), await endpoint(second)] as const;
-  const kv = await connectTo(servers, { pinCluster, log() {} });
+  const kv = await connectTo(servers, { ...options, log() {} });
   const read = async (timeoutMs?: number) => (await kv.list({ prefix: '', timeoutMs })).revision;
   /** Makes the client connect to an endpoint, and waits until it has refused it. */
   const untilRefused = (index: number) =>
@@ -58,10 +58,10 @@ test('a client moves to a cluster that was created again at its endpoint, and ba
   }
 });
 
-test('a pinned client refuses a restored cluster, and continues when its own returns', async () => {
-  const { kv, servers, read } = await setUp(RESTORED, true);
+test('by default, a client refuses a restored cluster, and continues when its own returns', async () => {
+  const { kv, servers, read } = await setUp(RESTORED, {});
   await servers[0].restartAs(RESTORED);
-  await expect(read()).rejects.toThrow('pinCluster is set');
+  await expect(read()).rejects.toThrow('as after a restore, restart the client');
   expect(kv.health().reasons[0]).toMatchObject({ code: 'cluster-replaced' });
   await servers[0].restartAs(OLD);
   await until(() => kv.health().ready);
