@@ -117,3 +117,23 @@ describe.each(PROTOCOL_NAMES)('on %s', (name) => {
     expect(await s.run(db.members.list())).toMatchObject([{ id: db.id, state: 'voter' }]);
   });
 });
+
+describe.each(PROTOCOL_NAMES)('a removed member that the members option still lists, on %s', (protocol) => {
+  test('is no peer of a member that has joined or restarted since', async () => {
+    const s = await scenario(protocol);
+    const peersOf = (id: string) => [...s.replica(id).unlistedPeers.transport.peerAddresses!().keys()].sort();
+    const { started } = s.startInBackground('n4');
+    await s.run(s.member('n1').members.remove('n3'));
+    await s.run(s.crash('n3'));
+    await s.run(s.member('n1').members.add('n4', 'n4'));
+    await s.run(started);
+    expect(peersOf('n4')).toEqual(['n1', 'n2']);
+
+    await s.run(s.start(s.leader() === 'n1' ? 'n2' : 'n1'));
+    await s.advance(10_000);
+    expect([peersOf('n1'), peersOf('n2')]).toEqual([
+      ['n2', 'n4'],
+      ['n1', 'n4'],
+    ]);
+  });
+});

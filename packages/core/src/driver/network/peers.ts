@@ -105,9 +105,12 @@ export class Peers {
 
   /**
    * Returns the configured peers that are not in the log, until the log's membership changes. They may have joined
-   * while this node was down, and may be the only nodes left that can inform it.
+   * while this node was down, and may be the only nodes left that can inform it. A service keeps such peers itself,
+   * because it knows when it has caught up.
    */
   private addedPeers(peers: readonly Peer[]): readonly (readonly [NodeId, string])[] {
+    if ('discoversPeers' in this.transport) return [];
+
     const logged = this.outdated!;
     const isUnchanged = peers.length === logged.size && peers.every(({ id }) => logged.has(id));
     return isUnchanged ? [...this.configured].filter(([id]) => !logged.has(id)) : [];
