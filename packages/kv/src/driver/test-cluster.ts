@@ -13,7 +13,7 @@ const OPTION_NAMES = { ...shared.COMMON_OPTION_NAMES, ...STORE_OPTION_NAMES, avo
 /** Options of {@link testKvCluster}. */
 export interface TestKvClusterOptions extends SimulatedKvOptions {
   /**
-   * The clock of all members. Pass a `ManualClock` to run on virtual time.
+   * The clock of all members. Pass a `ManualClock` to run on virtual time, and advance it with `advanceAsync`.
    *
    * @defaultValue the system clock
    */

@@ -1,4 +1,4 @@
-import { assert, wrongType } from '@dsys/codec';
+import { assert, outOfRange, wrongType } from '@dsys/codec';
 import type { Clock } from './clock.js';
 
 interface Waker {
@@ -20,9 +20,16 @@ const LINKS = 40;
  * clock.wakeAfter(100, () => console.log('fired'));
  * clock.advance(150); // Fires due timers, and runs turns between them.
  * await clock.settle(); // Runs pending promises and the turns that they schedule.
+ * await clock.advanceAsync(150); // Does both, as a test cluster needs.
  * ```
  */
 export class ManualClock implements Clock {
+  /**
+   * Called when a turn is scheduled while none is pending.
+   *
+   * @internal
+   */
+  onPendingTurn: (() => void) | undefined;
   private time: number;
   /** Total time for which the machine has been suspended. */
   private suspendedMs = 0;
@@ -55,7 +62,7 @@ export class ManualClock implements Clock {
 
   nextTurn(turn: () => void): () => void {
     checkFunction('turn', turn);
-    this.turns.push(turn);
+    if (this.turns.push(turn) === 1) this.onPendingTurn?.();
     return () => {
       this.turns = this.turns.filter((other) => other !== turn);
     };
@@ -100,7 +107,7 @@ export class ManualClock implements Clock {
     assert(ms >= 0, 'ms must not be negative');
     const end = this.time + ms;
     for (;;) {
-      const nextMs = Math.min(...this.wakers.map(({ atMs }) => atMs));
+      const nextMs = this.nextWakeMs();
       if (nextMs > end) break;
       this.time = Math.max(this.time, nextMs);
       this.fire();
@@ -111,11 +118,33 @@ export class ManualClock implements Clock {
     this.turn();
   }
 
+  /**
+   * Advances time, and runs promises and turns after each timer. Use it for code that awaits, such as a test cluster:
+   * under `advance`, its members would miss each other's heartbeats.
+   */
+  async advanceAsync(ms: number): Promise<void> {
+    checkMs('ms', ms);
+    if (!(ms >= 0 && Number.isFinite(ms))) throw outOfRange('ms', 'a finite number that is not negative', ms);
+
+    const end = this.time + ms;
+    await this.settle();
+    for (let nextMs = this.nextWakeMs(); nextMs <= end; nextMs = this.nextWakeMs()) {
+      this.time = Math.max(this.time, nextMs);
+      this.fire();
+      await this.settle();
+    }
+    this.time = Math.max(this.time, end);
+  }
+
   /** Runs promises and turns until none is pending, without advancing time. */
   async settle(): Promise<void> {
     do {
       for (let i = 0; i < LINKS; i++) await null;
     } while (this.turn() > 0);
+  }
+
+  private nextWakeMs(): number {
+    return Math.min(...this.wakers.map(({ atMs }) => atMs));
   }
 }
 
