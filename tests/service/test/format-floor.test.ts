@@ -82,7 +82,7 @@ test.each([
   holdLevel(s, IDS, announced, supported);
   await s.advance(6_000);
   const expected = `waiting for format level 6, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.11.10 or later, without the maxFormatLevel option`;
-  expect(s.logs).toContain(`${expected} {"node":"n1"} warn`);
+  expect(s.logs).toContain(`${expected} {"node":"n1","cluster":"test"} warn`);
   for (let i = 0; i < 12; i++) {
     await s.advance(100);
     for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 6');

@@ -46,7 +46,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     s.startInBackground('n3');
     await s.advance(11_000);
     expect(warningsOf(s, 'n1')).toEqual([{ code: TOO_OLD.code, detail: TOO_OLD.message }]);
-    expect(s.logs.filter((line) => /too old.*"node":"n1"} error$/.test(line))).toHaveLength(1);
+    expect(s.logs.filter((line) => /too old.*"node":"n1","cluster":"test"} error$/.test(line))).toHaveLength(1);
     expect(s.health('n1').ready).toBe(true);
 
     delete s.faults.maxWireVersions.n3;

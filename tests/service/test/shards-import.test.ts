@@ -153,7 +153,8 @@ describe('import', () => {
 
 describe('a shard that has lost all disks, and has never been in a transaction', () => {
   test('it refuses calls until the loss is accepted, repeats no index, and detects each further loss', async () => {
-    const { cluster, db, run } = await shardedBank({}, 'Raft', withIds);
+    const { cluster, run } = await shardedBank({}, 'Raft', withIds);
+    let db = await run(cluster.connect());
     for (const [lost, kept] of [
       ['ada', 'bob'],
       ['ada', 'bob'],
@@ -163,6 +164,7 @@ describe('a shard that has lost all disks, and has never been in a transaction',
       const before = await run(db.at(lost).nextId());
       await run(shard.wipe('n1'));
       await run(shard.restart('n1'));
+      db = await run(cluster.connect());
       await expect(run(db.at(lost).balances())).rejects.toMatchObject(rejected('acceptDataLoss'));
       const other = await run(db.at(kept).nextId());
       await run(db.acceptDataLoss());

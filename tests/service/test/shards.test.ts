@@ -179,17 +179,20 @@ describe('backups and export', () => {
   });
 
   test.each([0, 1])('shard %i refuses calls after it has lost all disks, until the loss is accepted', async (shard) => {
-    const { cluster, db, run, advance, balances, warnings } = await shardedBank();
-    await run(db.at('ada', 'bob').transfer(30));
+    const { cluster, db: running, run, advance, warnings } = await shardedBank();
+    await run(running.at('ada', 'bob').transfer(30));
     await run(cluster.shard(shard).wipe('n1'));
     await run(cluster.shard(shard).restart('n1'));
+    await expect(run(running.at(shard === 0 ? 'ada' : 'bob').balances())).rejects.toThrow('restart the client');
+
+    const db = await run(cluster.connect());
     const lost = db.at(shard === 0 ? 'ada' : 'bob');
     for (const call of [lost.balances, () => lost.deposit(1), db.at('ada', 'bob').balances, () => collect(db.export())])
       await expect(run(call())).rejects.toMatchObject(notApplied('rejected', 'acceptDataLoss'));
     await advance(100);
     expect(warnings(shard)).toEqual([warning('shard-inconsistent', `shard ${1 - shard}`)]);
     await run(db.acceptDataLoss());
-    expect(await balances()).toEqual(shard === 0 ? [0, 30] : [70, 0]);
+    expect(await run(db.at('ada', 'bob').balances())).toEqual(shard === 0 ? [0, 30] : [70, 0]);
   });
 
   test('an export includes a key that a committed but unfinished transaction creates', async () => {

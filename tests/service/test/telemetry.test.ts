@@ -65,3 +65,10 @@ describe.each(PROTOCOL_NAMES)('logs and metrics on %s', (protocol) => {
     expect(linesOf(s, 'wrote a snapshot', 'n1')).toHaveLength(1);
   });
 });
+
+test.each(PROTOCOL_NAMES)('every log line of a member on %s names its cluster', async (protocol) => {
+  const s = await scenario(protocol, { name: 'tickets' });
+  await s.run(s.member(s.leader()).close());
+  expect(s.logs.length).toBeGreaterThan(3);
+  expect(s.logs.filter((line) => !line.includes('"cluster":"tickets"'))).toEqual([]);
+});

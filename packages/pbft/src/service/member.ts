@@ -22,6 +22,7 @@ import {
   type PoisonDetector,
   TimeSlicer,
   warningOfReturnedState,
+  withClusterName,
 } from '@dsys/core/service/internal';
 import type { NodeId, Transport, WatchedTransport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
@@ -74,7 +75,8 @@ export interface MemberEnvironment {
 
 export async function startMember(settings: MemberSettings, environment: MemberEnvironment): Promise<PbftMember> {
   const { id, cluster, key, consents, clock, credentials, checksumFile: file } = environment;
-  const { handlers, accept, log, nodeOptions } = settings;
+  const { handlers, accept, nodeOptions } = settings;
+  const log = withClusterName(settings.log, cluster.name);
   const metrics = new MetricSet(settings.metrics, { 'dsys.cluster': cluster.name, 'dsys.node': id });
   const executor = new Executor({
     handlers: warningOfReturnedState(handlers, log),

@@ -17,6 +17,12 @@ export function logOf(given: Log | Logger = logToConsole): Log {
   return (level, message, fields) => callSafely(() => log(level, message, fields));
 }
 
+/** Adds the field `cluster` to every line, because one process can run members and clients of several clusters. */
+export const withClusterName =
+  (log: Log, cluster: string): Log =>
+  (level, message, fields) =>
+    log(level, message, { ...fields, cluster });
+
 /**
  * pino takes the fields first: `logger.info([mergingObject], [message])` in its `docs/api.md`. winston takes the message
  * first: `LeveledLogMethod` in its `index.d.ts`. Only winston and `console` have a `log` method.

@@ -210,7 +210,11 @@ describe('a command', () => {
 
   test.each([
     [false, 7, { ready: true, warnings: [{ code: 'cluster-replaced' }] }],
-    [undefined, 'NotApplied rejected', { ready: false, reasons: [{ code: 'cluster-replaced' }, { code: 'unreachable' }] }],
+    [
+      undefined,
+      'NotApplied rejected',
+      { ready: false, reasons: [{ code: 'cluster-replaced' }, { code: 'unreachable' }] },
+    ],
   ])('to a replaced cluster, with pinCluster: %s, has the outcome %s', async (pinCluster, expected, health) => {
     let clusterId = 'c';
     const { sender, advance } = scriptedNetwork((request) => {

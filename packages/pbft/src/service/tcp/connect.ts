@@ -14,6 +14,7 @@ import {
   onAbort,
   pause,
   timeoutOf,
+  withClusterName,
   withSignal,
 } from '@dsys/core/service/internal';
 import type { ConnectOptions } from '@dsys/core/service-tcp';
@@ -76,8 +77,9 @@ export async function connect<Definition extends { readonly commands: unknown; r
   const timeoutMs = timeoutOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const maxQueuedBytes = maxQueuedBytesOf(options.maxQueuedBytes);
   const handlers = options.definition === undefined ? undefined : pbftHandlersOf(options.definition);
-  const log = logOf(options.log);
+  const ownLog = logOf(options.log);
   const file = await readClusterFile(options.cluster);
+  const log = withClusterName(ownLog, file.cluster.name);
   const metrics = new MetricSet(options.metrics, { 'dsys.cluster': file.cluster.name });
   const directory = await Directory.open(options.dir);
   const { key, certificate } = directory;

@@ -5,7 +5,7 @@ import type { Log } from '@dsys/core/driver';
 import { systemClock } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { SynchronousCommands } from '@dsys/core/service';
-import { checkSignal, hasLog, PoisonDetector } from '@dsys/core/service/internal';
+import { checkSignal, hasLog, PoisonDetector, withClusterName } from '@dsys/core/service/internal';
 import type { ReplicateOptions } from '@dsys/core/service-tcp';
 import {
   checkAdmin,
@@ -89,13 +89,13 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
   const names = { ...MEMBER_OPTION_NAMES, ...OWN_OPTION_NAMES };
   resolveOptions('replicate', options as object, names, { suggestions: SUGGESTIONS });
   const settings = memberSettingsOf(options);
-  const { log } = settings;
   const { signal } = options;
   checkSignal(signal);
   // A replacement binds its admin port only after its approval, which can take days.
   if (options.admin !== undefined) checkAdmin(options.admin);
 
   const file = await readClusterFile(options.cluster);
+  const log = withClusterName(settings.log, file.cluster.name);
   const directory = await Directory.open(options.dir);
   const clock = systemClock();
   const { id, address, history } = await identifyMember(file, directory, { clock, log, signal });
