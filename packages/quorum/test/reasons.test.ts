@@ -29,12 +29,15 @@ test.each([
   expect(results.filter(({ outcome }) => outcome !== 'stored')).toEqual([]);
 });
 
-test('a delete without a context has the reason no-context, and uses up no sibling', async () => {
+test('a delete without a context throws, one with an empty context has the reason no-context, and neither uses up a sibling', async () => {
   const nodes = await Nodes.of(['n1'], { maxSiblings: 2 });
   const node = nodes.get('n1');
+  const { context } = await nodes.during(node.get('key'));
   await nodes.during(node.put('key', bytesOf('a')));
-  for (let i = 0; i < 3; i++)
-    expect(await nodes.during(node.delete('key'))).toEqual({ outcome: 'stored', reason: 'no-context' });
+  for (let i = 0; i < 3; i++) {
+    await expect(node.delete('key')).rejects.toMatchObject({ code: 'bad-option', option: 'context' });
+    expect(await nodes.during(node.delete('key', { context }))).toEqual({ outcome: 'stored', reason: 'no-context' });
+  }
   expect(await nodes.during(node.put('key', bytesOf('b')))).toEqual({ outcome: 'stored' });
   expect((await nodes.during(node.get('key'))).values).toHaveLength(2);
 });

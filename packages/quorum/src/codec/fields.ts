@@ -164,7 +164,7 @@ const OPTIONAL: f.Plain<string | undefined> = {
   read: (reader, field) => TEXT.read(reader, field) ?? undefined,
 };
 
-export const MEMBER: f.Plain<QuorumMember> = f.struct<QuorumMember>({
+export const MEMBER: f.Plain<QuorumMember> = f.struct<Omit<QuorumMember, 'allowWhitespace'>>({
   id: ID,
   zone: OPTIONAL,
   weight: {

@@ -56,6 +56,13 @@ export interface QuorumMember {
    * @defaultValue none
    */
   readonly url?: string;
+  /**
+   * Whether the ID or zone may begin or end with whitespace. Set it to replace the disk of an initial member of a store
+   * that already has such a name.
+   *
+   * @defaultValue `false`
+   */
+  readonly allowWhitespace?: boolean;
 }
 
 /** Cluster configuration. It must be the same on all nodes, and at every start. */
@@ -88,7 +95,14 @@ export const CLUSTER_OPTION_NAMES: OptionNames<QuorumCluster> = {
   prefixes: true,
 };
 
-const MEMBER_OPTION_NAMES: OptionNames<QuorumMember> = { id: true, zone: true, weight: true, address: true, url: true };
+const MEMBER_OPTION_NAMES: OptionNames<QuorumMember> = {
+  id: true,
+  zone: true,
+  weight: true,
+  address: true,
+  url: true,
+  allowWhitespace: true,
+};
 
 /** One version of the ring. Each membership change creates the next version. */
 export interface RingPlan {
@@ -198,6 +212,24 @@ export const planOf = ({ version, follows, members }: RingPlan): RingPlan => ({ 
  */
 export const ringAfter = (before: Placement, nodes: readonly QuorumMember[]): Placement =>
   checkRing(placementOf(before, { version: before.version + 1, follows: before.mark, members: checkMembers(nodes) }));
+
+/**
+ * Throws if a new ID or zone begins or ends with whitespace, as after `'a, b'.split(',')`. Two spellings of one zone would
+ * count as two zones. The names in `stored` pass, because trimming them would move keys.
+ */
+export function checkNewNames(nodes: readonly QuorumMember[], stored: readonly QuorumMember[] = []): void {
+  for (const [i, node] of nodes.entries()) {
+    for (const field of ['id', 'zone'] as const) {
+      const name = node[field];
+      if (name === name?.trim() || node.allowWhitespace === true) continue;
+      if (stored.some((member) => member[field] === name)) continue;
+      throw outOfRange(`nodes[${i}].${field}`, TRIMMED, name);
+    }
+  }
+}
+
+const TRIMMED =
+  'free of whitespace at its ends (if the store already has this name, set allowWhitespace: true on the node)';
 
 /** Validates the members and sorts them by ID. */
 function checkMembers(nodes: readonly QuorumMember[]): readonly QuorumMember[] {

@@ -175,20 +175,20 @@ export class QuorumNode extends ProtocolNode<QuorumTypes, QuorumNodeEvents> {
   }
 
   /**
-   * Writes a value to W replicas. The node keeps `value`, so its bytes must not change, even after the call resolves.
-   * Rejects in the same cases as {@link QuorumNode.get}.
+   * Writes a value to W replicas. Rejects in the same cases as {@link QuorumNode.get}.
    *
    * @throws `DecodeError` if `context` is corrupted or belongs to another key.
    */
   async put(key: string, value: Uint8Array, options: PutOptions = {}): Promise<PutResult> {
     checkKey(this.core.state, key, null);
     if (!isUint8Array(value)) throw wrongType('value', 'a Uint8Array', value);
-    return await this.write(key, value, options);
+    return await this.write(key, new Uint8Array(value), options); // The node keeps the bytes.
   }
 
   /**
-   * Deletes a key by writing a tombstone. Under `siblings`, pass the `context` of a read: only the values that the read
-   * returned are deleted. Without one, nothing is deleted, and the result has the reason `no-context`.
+   * Deletes a key by writing a tombstone. Under `siblings`, only the values that a read returned are deleted.
+   *
+   * @throws TypeError if the key's rule is `siblings`, and `context` is missing.
    */
   async delete(key: string, options: PutOptions = {}): Promise<PutResult> {
     checkText('key', key, MAX_KEY_BYTES);

@@ -5,7 +5,7 @@ import { checkNodeId } from '@dsys/transport';
 import { decodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
 import { checkText } from '../configuration/check-text.js';
-import { type QuorumMember, ringAfter } from '../configuration/cluster.js';
+import { checkNewNames, type QuorumMember, ringAfter } from '../configuration/cluster.js';
 import { checkOptions } from '../configuration/option-names.js';
 import {
   type ConflictPolicy,
@@ -75,6 +75,13 @@ export function checkPut(
 
   const w = countOf(state, 'w', key, options.w);
   if (context !== undefined && !isUint8Array(context)) throw wrongType('context', 'a Uint8Array', context);
+  if (context === undefined && value === null && ruleOf(state.placement, key) === 'siblings') {
+    throw wrongType(
+      'context',
+      'the context of a get, because a delete removes only the values that were read',
+      context,
+    );
+  }
 
   const seen = context === undefined ? [] : decodeContext(key, context);
   return { context: seen, timeMs: timestampMs, w, standIns: sloppyQuorum };
@@ -100,6 +107,8 @@ export function checkChange(
   if (typeof replacePending !== 'boolean') throw wrongType('replacePending', 'true or false', replacePending);
 
   const { members } = ringAfter(state.rings.now, nodes);
+  const { now, next, topology } = state.rings;
+  checkNewNames(nodes, [...now.members, ...(next?.members ?? []), ...(topology?.target ?? [])]);
   if (!Array.isArray(lost)) throw wrongType('lost', 'an array of node IDs', lost);
 
   for (const id of lost) {

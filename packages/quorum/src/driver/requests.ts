@@ -74,7 +74,7 @@ export type GetResult =
 
 /** Result of a write or delete. */
 export type PutResult =
-  /** `no-context`: a delete under `siblings` had no context, or that of an absent key, so it deleted nothing. */
+  /** `no-context`: a delete under `siblings` had the context of an absent key, so there was nothing to delete. */
   | { readonly outcome: 'stored'; readonly reason?: 'no-context' }
   /** Too few replicas responded in time, or they refused for the given `reason`. Nothing was written. */
   | { readonly outcome: 'unavailable'; readonly reason?: FailureReason }

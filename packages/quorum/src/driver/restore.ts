@@ -3,7 +3,7 @@ import { isMap, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
 import { encodeRecords } from '../codec/records.js';
-import { checkCluster, identityOf, planOf, type QuorumMember } from '../configuration/cluster.js';
+import { checkCluster, checkNewNames, identityOf, planOf, type QuorumMember } from '../configuration/cluster.js';
 import { firstRings } from '../rebalancing/ring-transition.js';
 import { inNewStore, type StoreBackup } from '../storage/backup.js';
 
@@ -38,6 +38,7 @@ export async function restoreStore(storage: Storage, target: RestoreTarget, back
 
   const { cluster, member } = resolveOptions('restoreStore', target, { cluster: true, member: true });
   const placement = checkCluster({ cluster, nodes: [member] });
+  checkNewNames([member]);
   checkNewDisk(storage, { cluster, old: backup.cluster });
 
   const { id } = placement.members[0]!;

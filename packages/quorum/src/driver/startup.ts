@@ -4,7 +4,7 @@ import type { CoreOf } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
 import { MAX_VALUE_BYTES } from '../codec/limits.js';
 import { CODEC } from '../codec/versioned-codec.js';
-import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from '../configuration/cluster.js';
+import { CLUSTER_OPTION_NAMES, checkCluster, checkNewNames, type QuorumCluster } from '../configuration/cluster.js';
 import { checkOptions } from '../configuration/option-names.js';
 import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.js';
 import { checkNodesSuffice } from '../configuration/prefix-config.js';
@@ -40,6 +40,7 @@ function configure(given: QuorumNodeOptions, how: 'bootstrap' | 'join' | 'restar
   const isListed = given.nodes.some(({ id }) => id === given.id);
   if (how === 'bootstrap' && !isListed) throw outOfRange('id', `a node of ${JSON.stringify(given.cluster)}`, given.id);
   if (how === 'bootstrap') checkNodesSuffice(given);
+  if (how === 'bootstrap') checkNewNames(given.nodes);
   if (how === 'join' && isListed) throw outOfRange('nodes', 'the existing members, without the joining node', given.id);
 
   const maxStoredValueBytes = valueCapacityOf(given, maxCopies);

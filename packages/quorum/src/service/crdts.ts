@@ -1,6 +1,9 @@
 /** Typed counters, sets and maps on top of the node's byte-valued ones. */
+import * as shared from '@dsys/core/service/internal';
 import type { PutResult } from '../driver/requests.js';
+import { isSameValue } from '../records/record.js';
 import { Call } from './call.js';
+import { ContentIds } from './content-ids.js';
 import type { Member } from './member.js';
 import type { StoreCounter, StoreMap, StoreReadOptions, StoreSet, StoreWriteOptions } from './types.js';
 
@@ -22,6 +25,16 @@ export const writeOptions = (
   ...(w !== undefined && { w }),
   ...(sloppyQuorum !== undefined && { sloppyQuorum }),
 });
+
+/** Runs the read that a write needs. It uses `w` as its `r`, so an error about `r` must name the caller's option. */
+export const readBeforeWrite = <T>(
+  { w, sloppyQuorum }: StoreWriteOptions,
+  read: (r: number | undefined) => Promise<T>,
+): Promise<T> =>
+  read(sloppyQuorum ? 1 : w).catch((error: Error & { readonly option?: unknown }) => {
+    if (error.option !== 'r') throw error;
+    throw Object.assign(error, { option: 'w', message: error.message.replace(/^r/, 'w') });
+  });
 
 /** Returns a function that runs one update of a CRDT. `prepare` serializes its argument before the call waits. */
 const updaterOf =
@@ -51,17 +64,52 @@ export function counterOf(member: Member, key: string): StoreCounter {
 export function setOf<T>(member: Member, key: string): StoreSet<T> {
   const set = member.node.getSet(key);
   const update = updaterOf(member, key);
+
+  /** Returns the stored elements that have the same contents as `given`, but other bytes. */
+  async function otherEncodings(call: Call, given: Uint8Array, options: StoreWriteOptions): Promise<Uint8Array[]> {
+    const { elements } = await readBeforeWrite(options, (r) =>
+      call.run('read', (signal) => set.read(readOptions({ r }, signal))),
+    );
+    const ids = new ContentIds();
+    const id = storedIdOf(ids, given);
+    return elements.filter((bytes) => id !== null && !isSameValue(bytes, given) && storedIdOf(ids, bytes) === id);
+  }
+
   return {
     add: (element, options = {}) =>
       update('set.add', options, (call) => set.add.bind(set, call.encode(element, 'element'))),
-    remove: (element, options = {}) =>
-      update('set.remove', options, (call) => set.remove.bind(set, call.encode(element, 'element'))),
+    async remove(element, options = {}) {
+      const call = new Call(member, 'set.remove', key, options, WRITE_NAMES);
+      const given = call.encode(element, 'element');
+      const copied = { ...options };
+      await call.enqueue(async () => {
+        // A primitive has only one encoding, so it needs no read.
+        const others = typeof element === 'object' && element !== null ? await otherEncodings(call, given, copied) : [];
+        for (const bytes of [given, ...others]) {
+          await call.run('write', (signal) => set.remove(bytes, writeOptions(copied, signal)));
+        }
+      });
+    },
     async get(options = {}) {
       const call = new Call(member, 'set.get', key, options, READ_NAMES);
       const { elements } = await call.runQueued('read', (signal) => set.read(readOptions(options, signal)));
-      return elements.map((bytes) => call.decode<T>(bytes));
+      return distinct(elements.map((bytes) => call.decode<T>(bytes)));
     },
   };
+}
+
+/** Returns null for an element that was written as raw bytes through the node. */
+function storedIdOf(ids: ContentIds, bytes: Uint8Array): number | null {
+  try {
+    return ids.idOf(shared.decodeValue(bytes));
+  } catch {
+    return null;
+  }
+}
+
+function distinct<T>(elements: readonly T[]): T[] {
+  const ids = new ContentIds();
+  return [...new Map(elements.map((element) => [ids.idOf(element) ?? element, element])).values()];
 }
 
 export function mapOf<Fields>(member: Member, key: string): StoreMap<Fields> {

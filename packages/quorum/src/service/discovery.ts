@@ -15,7 +15,7 @@ import type { NodeId } from '@dsys/transport';
 import { checkNodesSuffice } from '../configuration/prefix-config.js';
 import { idsOf } from '../topology/topology.js';
 import { type InitialSettings, initialSettingsFrom } from './added-prefixes.js';
-import type { Settings } from './options.js';
+import { checkNewId, type Settings } from './options.js';
 
 const ROUND_INTERVAL_MS = 100;
 
@@ -53,6 +53,7 @@ export async function discover(
 
     const obstacle = ring === undefined ? obstacleToCreating(settings, answers) : 'a member to list the added prefixes';
     if (obstacle === null) {
+      for (const member of members) checkNewId('members', member.id);
       checkNodesSuffice({ cluster: name, nodes: members, ...replication });
       return { nodes: [...members], initial: settings };
     }

@@ -23,6 +23,7 @@ import { checkPeers, viewOf } from './peer-checks.js';
 import { awaitedBy } from './readiness.js';
 import { isSoleInitialMember, separateStores } from './restored.js';
 import type { StoreEvents, StoreMemberInfo } from './types.js';
+import { UpdateQueues } from './update-queues.js';
 
 const READY_POLL_MS = 20;
 const CHECK_INTERVAL_MS = 1_000;
@@ -38,6 +39,7 @@ export class Member {
   readonly calls: shared.CallQueue;
   /** The writes of `update`, whose reads have already waited in `calls`. They go first. */
   readonly continuations: shared.CallQueue;
+  readonly updates: UpdateQueues;
   readonly metrics: shared.MetricSet;
   private readonly admission: shared.Admission;
   private readonly events: shared.Emitter<StoreEvents> = new shared.Emitter(['members', 'dataLoss', 'closed']);
@@ -65,6 +67,7 @@ export class Member {
     this.admission = new shared.Admission(clock, settings.maxQueuedBytes);
     this.continuations = new shared.CallQueue(this.admission, WINDOW);
     this.calls = new shared.CallQueue(this.admission, { ...WINDOW, isOpen: () => this.continuations.isEmpty });
+    this.updates = new UpdateQueues(this.admission, this.signal);
 
     const { metrics }: Pick<shared.CommonOptions, 'metrics'> = settings.nodeOptions;
     this.metrics = new shared.MetricSet(metrics, { 'dsys.cluster': settings.name, 'dsys.node': settings.id });
@@ -215,8 +218,10 @@ export class Member {
       diskId: 1 + random() * 2 ** 15 + (random() % 2 ** 15),
     };
 
+    // `discover` has checked the IDs of a new store. This disk may replace one of an existing store.
+    const knownNodes = nodes.map((node) => ({ ...node, allowWhitespace: true }));
     const initialize = (): Promise<QuorumNode> =>
-      idsOf(nodes).includes(id) ? QuorumNode.bootstrap(options) : QuorumNode.join(options);
+      idsOf(nodes).includes(id) ? QuorumNode.bootstrap({ ...options, nodes: knownNodes }) : QuorumNode.join(options);
 
     const restart = (): Promise<QuorumNode> =>
       QuorumNode.restart(options).catch((error: unknown) => {

@@ -7,6 +7,7 @@ import type { ChangeNodesResult } from '../driver/requests.js';
 import { idsOf } from '../topology/topology.js';
 import { Call } from './call.js';
 import type { Member } from './member.js';
+import { checkNewId } from './options.js';
 import type { StoreMembers } from './types.js';
 
 const POLL_MS = 20;
@@ -30,6 +31,7 @@ export function membersOf(member: Member, checkAddress: (address: string) => voi
       throw rejected(`"${id}" is already a member, at ${known.address}. Remove it first, or choose another ID.`);
     }
 
+    checkNewId('id', id);
     const neighbour = members.find((each) => each.address === address);
     if (neighbour !== undefined) {
       throw rejected(`${address} is the address of "${neighbour.id}". Remove that member first.`);

@@ -1,5 +1,5 @@
 /** Validates the options of a store before anything is opened. */
-import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { checkCluster, type QuorumCluster } from '../configuration/cluster.js';
 import { settingsOf as nodeSettingsOf } from '../configuration/options.js';
@@ -49,4 +49,9 @@ export function settingsOf<V>(options: StoreOptions<V>): Settings {
 
 export function checkResolver(resolve: unknown): void {
   if (resolve !== undefined && typeof resolve !== 'function') throw wrongType('resolve', 'a function', resolve);
+}
+
+/** Throws for whitespace around the ID of a new member, as after `'a, b'.split(',')`. Stored IDs are not checked. */
+export function checkNewId(option: string, id: string): void {
+  if (id !== id.trim()) throw outOfRange(option, 'free of whitespace around an ID', id);
 }

@@ -1,10 +1,19 @@
 /** Builds the public object of a running node. */
-import { wrongType } from '@dsys/codec';
+import { outOfRange, wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import { ruleOf } from '../configuration/prefix-config.js';
 import { isSameValue } from '../records/record.js';
 import { Call } from './call.js';
-import { counterOf, mapOf, READ_NAMES, readOptions, setOf, WRITE_NAMES, writeOptions } from './crdts.js';
+import {
+  counterOf,
+  mapOf,
+  READ_NAMES,
+  readBeforeWrite,
+  readOptions,
+  setOf,
+  WRITE_NAMES,
+  writeOptions,
+} from './crdts.js';
 import type { Member } from './member.js';
 import { membersOf } from './membership.js';
 import { checkResolver } from './options.js';
@@ -13,6 +22,8 @@ import type { QuorumStore, Resolver, StoreGetOptions, StorePutOptions } from './
 const GET_NAMES = [...READ_NAMES, 'resolve'];
 const PUT_NAMES = [...WRITE_NAMES, 'context'];
 const PAGE_KEYS = 1_000;
+const NOT_LINEARIZABLE =
+  'under another rule than linearizable, where concurrent updates would overwrite each other (use a counter, CasRegister from @dsys/paxos, or get and put if the key has one writer)';
 
 /** @param checkAddress - Throws if the network cannot use an address. */
 export function storeOf<V>(
@@ -24,11 +35,13 @@ export function storeOf<V>(
   const read = (call: Call, key: string, r: number | undefined) =>
     call.run('read', (signal) => node.get(key, readOptions({ r }, signal)));
 
+  const ruleFor = (key: string) => (typeof key === 'string' ? ruleOf(node['core'].state.placement, key) : null);
+
   async function readResolved(call: Call, key: string, { r, resolve = defaultResolver }: StoreGetOptions<V>) {
     checkResolver(resolve);
     const { values, context } = await call.enqueue(() => read(call, key, r));
     const siblings = values.map((bytes) => call.decode<V>(bytes));
-    if (siblings.length > 1 && resolve !== undefined) return { value: resolve(siblings, key), context };
+    if (siblings.length > 1 && resolve !== undefined) return { value: await resolve(siblings, key), context };
     // A repeated write can leave equal siblings, which need no resolver.
     if (values.some((bytes) => !isSameValue(bytes, values[0]!))) throw call.notApplied('conflict');
     return { value: siblings[0], context };
@@ -43,9 +56,9 @@ export function storeOf<V>(
 
   async function sendWrite(call: Call, key: string, bytes: Uint8Array | null, options: StorePutOptions): Promise<void> {
     let { context } = options;
-    // Without a context, each write would add a sibling, and a delete would do nothing.
-    if (context === undefined && typeof key === 'string' && ruleOf(node['core'].state.placement, key) === 'siblings') {
-      ({ context } = await read(call, key, options.sloppyQuorum ? 1 : options.w).catch(rethrowForWriteQuorum));
+    // Without a context, each write would add a sibling, and a delete would be refused.
+    if (context === undefined && ruleFor(key) === 'siblings') {
+      ({ context } = await readBeforeWrite(options, (r) => read(call, key, r)));
     }
     await call.run('write', (signal) => {
       const all = { ...writeOptions(options, signal), ...(context !== undefined && { context }) };
@@ -73,10 +86,16 @@ export function storeOf<V>(
     async update(key, change, options = {}) {
       const call = new Call(member, 'update', key, options, [...GET_NAMES, ...WRITE_NAMES]);
       if (typeof change !== 'function') throw wrongType('change', 'a function', change);
-      const { value, context } = await readResolved(call, key, options);
-      const changed = await change(value);
-      await write(call, key, encodeDefined(call, changed), { ...options, context });
-      return changed;
+      if (ruleFor(key) === 'linearizable') throw outOfRange('key', NOT_LINEARIZABLE, key);
+
+      // The caller may reuse its object while the call waits.
+      const copied = { ...options };
+      return call.afterEarlierUpdates(async () => {
+        const { value, context } = await readResolved(call, key, copied);
+        const changed = await change(value);
+        await write(call, key, encodeDefined(call, changed), { ...copied, context });
+        return changed;
+      });
     },
     getCounter: (key) => counterOf(member, key),
     getSet: (key) => setOf(member, key),
@@ -109,9 +128,4 @@ export function storeOf<V>(
 function encodeDefined(call: Call, value: unknown): Uint8Array {
   if (value !== undefined) return call.encode(value, 'value');
   throw new NotApplied('bad-value', 'undefined cannot be stored, because it means a missing key. Use null, or delete.');
-}
-
-/** The read before a write uses `w` as its `r`, so an error about `r` must name the option that the caller wrote. */
-function rethrowForWriteQuorum(error: Error & { readonly option?: unknown }): never {
-  throw error.option === 'r' ? Object.assign(error, { option: 'w', message: error.message.replace(/^r/, 'w') }) : error;
 }

@@ -24,7 +24,7 @@ export type QuorumTuningOptions = Pick<
 >;
 
 /** Merges two or more siblings, which are concurrently written values of a key. Their order is arbitrary. */
-export type Resolver<V> = (siblings: V[], key: string) => V;
+export type Resolver<V> = (siblings: V[], key: string) => V | Promise<V>;
 
 /** How a store replicates keys and resolves conflicts. `n` and the initial `prefixes` must be the same on all nodes, at every start. */
 export interface StoreDefinition<V> extends Pick<QuorumCluster, 'n' | 'prefixes'> {
@@ -104,13 +104,13 @@ export interface StoreCounter {
 }
 
 /**
- * An add-wins CRDT set of up to 256 elements. Elements are compared in serialized form, so two objects are equal only
- * if their keys are in the same order.
+ * An add-wins CRDT set of up to 256 elements. Elements are compared by their contents, whatever the order of their keys.
+ * An element with a circular reference is compared in serialized form.
  */
 export interface StoreSet<T> {
   /** Adds an element. It survives a concurrent removal. */
   add(element: T, options?: StoreWriteOptions): Promise<void>;
-  /** Removes an element. */
+  /** Removes the elements with equal contents. For an object, it first reads the set from `w` replicas. */
   remove(element: T, options?: StoreWriteOptions): Promise<void>;
   /** Returns the distinct elements, in arbitrary order. */
   get(options?: StoreReadOptions): Promise<T[]>;
@@ -218,10 +218,13 @@ export interface QuorumStore<V = unknown> extends Renewable {
   /**
    * Reads a key, merges its siblings, and replaces them with the result of `change`, which it also returns.
    *
-   * It is not atomic. Concurrent updates become siblings under the rule `siblings`, and overwrite each other under
-   * `last-write-wins` and `linearizable`. To count, use a CRDT counter.
+   * A member runs its updates of one key one at a time. Concurrent updates on different members read the same value. Their
+   * results become siblings, of which equal ones count as one, or overwrite each other under `last-write-wins`. To count,
+   * use {@link getCounter}.
    *
-   * @param change - Called once, with `undefined` if the key does not exist. If it throws, nothing is written.
+   * @param change - Called once, with `undefined` if the key does not exist. If it throws, nothing is written. It must not
+   * await another update of the same key, which would wait for it.
+   * @throws RangeError if the key's rule is `linearizable`.
    */
   update(key: string, change: (value: V | undefined) => V | Promise<V>, options?: StoreUpdateOptions<V>): Promise<V>;
   /** Returns the counter at a key whose prefix has the rule `counter`. */
