@@ -75,13 +75,3 @@ export function keyOf(argument: string, key: Bytes): Uint8Array {
 }
 
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
-
-export function jsonOf(value: unknown): string {
-  // JSON.stringify turns a promise into {}, which would replace the stored value.
-  if (typeof (value as PromiseLike<unknown> | null)?.then === 'function') {
-    throw wrongType('value', 'a value, not a promise (await it first)', value);
-  }
-  const json: string | undefined = JSON.stringify(value);
-  if (json === undefined) throw wrongType('value', 'a value that JSON can represent', value);
-  return json;
-}

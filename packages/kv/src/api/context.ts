@@ -49,6 +49,8 @@ export interface Context {
   /** The keys that have unfinished updates. */
   readonly updates: Map<string, UpdateQueue>;
   readonly names: NameChecks;
+  /** The full names of the jobs that have not been stopped. */
+  readonly jobNames: Set<string>;
   readonly jobStarts: StartLimiter;
   /** Aborts when `close` is called. Jobs then start no further runs. */
   readonly stopping: AbortSignal;

@@ -78,6 +78,7 @@ export class Kv extends KvNamespace {
       multiStep: new shared.CallQueue(settings.admission ?? new shared.Admission(clock), MULTI_STEP_WINDOW),
       updates: new Map(),
       names: new NameChecks(telemetry.log),
+      jobNames: new Set(),
       jobStarts: new StartLimiter(clock),
       stopping: stopping.signal,
       drains: new Set(),

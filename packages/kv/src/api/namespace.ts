@@ -1,3 +1,4 @@
+import { outOfRange } from '@dsys/codec';
 import type { CallOptions, ReadOptions } from '../backend.js';
 import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
 import type { BackgroundOptions } from '../recipes/background.js';
@@ -20,10 +21,11 @@ import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes
 import { type Mirror, PrefixMirror } from '../recipes/mirror.js';
 import { type Semaphore, semaphoreOf } from '../recipes/semaphore.js';
 import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.js';
-import { callOptionsOf, flagOf, positiveOf } from './arguments.js';
-import { type Bytes, jsonOf, keyOf } from './bytes.js';
+import { callOptionsOf, checkNames, flagOf, positiveOf } from './arguments.js';
+import { type Bytes, keyOf } from './bytes.js';
 import type { Context } from './context.js';
 import { Entry } from './entry.js';
+import { jsonOf } from './json.js';
 import { grantLease, type Lease, type LeaseOptions, TIMING_NAMES, timingOf } from './lease.js';
 import { prefixed } from './prefixed-backend.js';
 import { rejecting } from './rejecting.js';
@@ -46,6 +48,7 @@ import type {
   AtRevision,
   DeleteResult,
   KeySelector,
+  NamespaceOptions,
   Page,
   PageSize,
   PutResult,
@@ -68,6 +71,9 @@ const NAMES = {
   compareAndSet: { ...CALL_NAMES, lease: true, ttlSeconds: true },
   lease: { ...CALL_NAMES, ...TIMING_NAMES, keepAlive: true },
 } as const;
+
+/** A combining mark belongs to the letter before it. */
+const ENDS_IN_LETTER_OR_DIGIT = /[\p{L}\p{M}\p{N}]$/u;
 
 const hasSucceeded = ({ succeeded }: { readonly succeeded: boolean }): boolean => succeeded;
 const textIn = (entry: Entry | null): string | undefined => entry?.text();
@@ -180,7 +186,12 @@ export class KvNamespace {
     });
   }
 
-  /** Writes a key whose value is `JSON.stringify(value)`. */
+  /**
+   * Writes a key whose value is `JSON.stringify(value)`.
+   *
+   * @throws TypeError if JSON cannot represent a part of the value, such as a `Map`, a `Set` or `NaN`. The message has
+   * its path. A property that is `undefined` or a function is omitted, and a `Date` becomes a string.
+   */
   putJson(key: Bytes, value: unknown, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
     return rejecting(() => this.put(key, jsonOf(value), options));
   }
@@ -244,6 +255,7 @@ export class KvNamespace {
   /**
    * Like {@link update}, for a JSON value. A result of `null` is stored as JSON. The type `T` is not checked.
    *
+   * @throws TypeError if {@link putJson} would refuse the result.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
@@ -422,6 +434,7 @@ export class KvNamespace {
    * it. A run holds the lock `name`. By default, periods that pass without a run are skipped, and a failed run is not
    * repeated.
    *
+   * @throws RangeError if this store already has a job with this name. Close that job or abort its signal first.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
@@ -509,16 +522,25 @@ export class KvNamespace {
    * Returns a view that adds a prefix to all keys and names, and removes it from results. It holds no resources, and
    * its recipes end when the store is closed. Use a lock's `guard` in the namespace that acquired the lock.
    *
-   * @param prefix - It is added as it is, so end it with a separator.
+   * @param prefix - It is added as it is, and must end in a separator such as `/` or `:`.
+   * @throws RangeError if the prefix ends in a letter or digit, because `tenant1` would include the keys of `tenant10`.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
    * await kv.namespace('staging/').put('theme', 'dark'); // Writes the key staging/theme.
    * ```
    */
-  namespace(prefix: string): KvNamespace {
+  namespace(prefix: string, options: NamespaceOptions = {}): KvNamespace {
+    const prefixBytes = keyOf('prefix', checkPrefix(prefix));
+    const { allowKeyOverlap } = checkNames('namespace', options, { allowKeyOverlap: true });
+    if (!flagOf('allowKeyOverlap', allowKeyOverlap) && ENDS_IN_LETTER_OR_DIGIT.test(prefix)) {
+      const expected =
+        'ended with a separator such as "/", or it includes the keys of longer prefixes (if data is already stored under it, pass { allowKeyOverlap: true })';
+      throw outOfRange('prefix', expected, prefix);
+    }
+
     const context = this.#context;
-    const backend = prefixed(context.backend, keyOf('prefix', checkPrefix(prefix)));
+    const backend = prefixed(context.backend, prefixBytes);
     return new KvNamespace({ ...context, backend, prefix: context.prefix + prefix });
   }
 }

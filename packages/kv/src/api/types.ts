@@ -156,6 +156,17 @@ export interface DeleteResult {
   readonly previous: Entry[];
 }
 
+/** Options of {@link Kv.namespace}. */
+export interface NamespaceOptions {
+  /**
+   * Whether to accept a prefix that ends in a letter or digit. Set it to reach data that is stored under such a prefix.
+   * The namespace includes the keys of every longer prefix, so it is separate only if all IDs have the same length.
+   *
+   * @defaultValue `false`
+   */
+  readonly allowKeyOverlap?: boolean | undefined;
+}
+
 /** Options of {@link Kv.close}. */
 export interface CloseOptions {
   /**

@@ -1,5 +1,5 @@
 /** Starts members without sockets or files. */
-import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
+import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
 import type { SimulatedEnvironment, SimulatedOptions } from '@dsys/core/service';
@@ -50,9 +50,16 @@ export function startSimulated(environment: SimulatedEnvironment, options: Simul
   return startEmbedded(settings, { storage, clock, random, network: shared.networkOver(transport, random()) });
 }
 
+/** Returns the argument of `openKv`. A missing configuration must not give each instance a private store. */
+export function optionsIn<T>(args: [options?: T]): T | InMemoryOptions {
+  if (args.length === 0) return {};
+  if (args[0] !== undefined) return args[0];
+  throw wrongType('options', 'an object (for a private store in memory, pass {} or no argument)', undefined);
+}
+
 /** Starts a store with one member, whose log is in memory. */
-export async function openInMemory(given: InMemoryOptions = {}): Promise<KvMember> {
-  const options = resolveOptions('openKv', given, IN_MEMORY_OPTION_NAMES);
+export async function openInMemory(...args: [options?: InMemoryOptions]): Promise<KvMember> {
+  const options = resolveOptions('openKv', optionsIn(args), IN_MEMORY_OPTION_NAMES);
   const id = 'local';
   const settings = settingsOf({
     ...options,

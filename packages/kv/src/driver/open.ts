@@ -9,7 +9,7 @@ import { operatorListener } from '@dsys/raft/operator';
 import { startEmbedded } from './embedded.js';
 import { type KvMember, kvMemberOf } from './kv-member.js';
 import { withHandover } from './maintenance/members.js';
-import { IN_MEMORY_OPTION_NAMES, openInMemory } from './open-in-memory.js';
+import { IN_MEMORY_OPTION_NAMES, openInMemory, optionsIn } from './open-in-memory.js';
 import {
   type FixedOptions,
   type InMemoryOptions,
@@ -33,7 +33,7 @@ export interface KvOptions extends StoreOptions, Omit<ReplicateOptions<TuningOpt
  *
  * @throws StartupFailed if waiting cannot help, for example with a wrong secret or a port that is in use.
  * @throws WalError if the log cannot be opened, for example because its directory is in use.
- * @throws RangeError or TypeError if an option is invalid.
+ * @throws RangeError or TypeError if an option is invalid, or the argument is an explicit `undefined`.
  * @example
  * ```ts
  * import { openKv } from '@dsys/kv';
@@ -49,8 +49,9 @@ export interface KvOptions extends StoreOptions, Omit<ReplicateOptions<TuningOpt
  * await kv.close();
  * ```
  */
-export function openKv(options: WithIo<KvOptions> | InMemoryOptions = {}): Promise<KvMember> {
-  return sharedTcp.startWithIo(options as WithIo<KvOptions>, startMember);
+export function openKv(options?: WithIo<KvOptions> | InMemoryOptions): Promise<KvMember>;
+export async function openKv(...args: [options?: WithIo<KvOptions> | InMemoryOptions]): Promise<KvMember> {
+  return sharedTcp.startWithIo(optionsIn(args) as WithIo<KvOptions>, startMember);
 }
 
 async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMember> {

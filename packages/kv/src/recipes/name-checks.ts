@@ -10,7 +10,6 @@ const MAX_OVERLAP_WARNINGS = 10;
 export class NameChecks {
   readonly #log: Log;
   readonly #overlapping = new Set<string>();
-  readonly #jobCounts = new Map<string, number>();
 
   constructor(log: Log) {
     this.#log = log;
@@ -33,22 +32,5 @@ export class NameChecks {
         key: prefix + textOf(foreign.key),
       },
     );
-  }
-
-  addJob(job: string): void {
-    const count = this.#jobCounts.get(job) ?? 0;
-    this.#jobCounts.set(job, count + 1);
-    if (count > 0) {
-      this.#log('warn', 'two jobs have the same name; rename one, or each tick runs only one of them', { job });
-    }
-  }
-
-  removeJob(job: string): void {
-    const count = this.#jobCounts.get(job)! - 1;
-    if (count > 0) {
-      this.#jobCounts.set(job, count);
-    } else {
-      this.#jobCounts.delete(job);
-    }
   }
 }

@@ -1,5 +1,6 @@
 /** The embedded member on a three-member cluster, in virtual time. */
 import { expect, test } from 'vitest';
+import { openKv as openInBrowser } from '../../src/browser.js';
 import { openKv } from '../../src/index.js';
 import { bytes } from '../store/harness.js';
 import { track, virtualCluster } from '../virtual-cluster.js';
@@ -81,6 +82,10 @@ test.each([
   [{ dir: undefined }, /name must be/],
   [{ name: 'a', id: 'n1', members: { n1: '127.0.0.1:1' }, avoidLeadership: 1 }, /avoidLeadership must be a boolean/],
 ])('openKv(%o) is refused', (options, message) => expect(openKv(options as never)).rejects.toThrow(message));
+
+test('openKv refuses an explicit undefined, also in a browser', async () => {
+  for (const open of [openKv, openInBrowser]) await expect(open(undefined)).rejects.toThrow('pass {} or no argument');
+});
 
 test('a request above maxRequestBytes is refused before it reaches the log', async () => {
   await using kv = await openKv({ maxRequestBytes: 1_024 });

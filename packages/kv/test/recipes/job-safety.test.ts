@@ -136,16 +136,6 @@ describe('warnings', () => {
     ]);
   });
 
-  test('a second job of the same name is logged while another is open', async () => {
-    const { kv, logged } = (await virtualInstances()).instance();
-    void kv.every('job', HOUR_MS, idle).close();
-    kv.every('job', HOUR_MS, idle);
-    kv.namespace('other/').every('job', HOUR_MS, idle);
-    expect(logged('warn')).toEqual([]);
-    for (let i = 0; i < 2; i++) void cron(kv, 'job', '0 3 * * *', idle).close();
-    expect(logged('warn')).toMatchObject([{ job: 'job' }, { job: 'job' }]);
-  });
-
   test('a tick that exceeds maxLatenessMs is logged at once, and only once', async () => {
     const { instance, setWall, elapse } = await virtualInstances();
     const { kv, logged } = instance();

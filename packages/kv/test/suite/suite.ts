@@ -7,6 +7,7 @@ import type { Kv } from '../../src/api/index.js';
 import { apiTests } from './api.js';
 import { primitiveTests } from './primitives.js';
 import { expiryTests, recipeTests } from './recipes.js';
+import { refusalTests } from './refusals.js';
 
 export interface SuiteOptions {
   /** Opens a new `Kv` on the store. The suite closes it after each test, which must leave the store running. */
@@ -43,6 +44,7 @@ export function kvSuite({ open, openSecond = open, prefix = 'suite/', withExpiry
     apiTests(fixture);
     recipeTests(fixture);
     primitiveTests(fixture);
+    refusalTests(fixture);
     if (withExpiry) expiryTests(fixture);
   });
 }

@@ -104,6 +104,7 @@ export const rows: Rows = {
   'KvMember.every': onMember((kv, unknown) => kv.every('name', 60_000, work, unknown)),
   'KvMember.register': onMember((kv, unknown) => kv.register('name', 'id', '', unknown)),
   'KvMember.discover': onMember((kv, unknown) => kv.discover('name', unknown)),
+  'KvMember.namespace': onMember((kv, unknown) => kv.namespace('name/', unknown)),
   'KvMember.listJobs': onMember((kv, unknown) => kv.listJobs(unknown)),
   'KvMember.listLocks': onMember((kv, unknown) => kv.listLocks(unknown)),
   'KvMember.listServices': onMember((kv, unknown) => kv.listServices(unknown)),

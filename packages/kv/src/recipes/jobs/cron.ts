@@ -26,7 +26,7 @@ const timetables = /* @__PURE__ */ new Map<string, Timetable>();
  *
  * @param kv - A member, a client or a namespace.
  * @param expression - Minute, hour, day of month, month and day of week, optionally preceded by the second.
- * @throws RangeError if the expression or the time zone is invalid.
+ * @throws RangeError if the expression or the time zone is invalid, or the store already has a job with this name.
  * @example
  * ```ts
  * import { cron, type Kv } from '@dsys/kv';

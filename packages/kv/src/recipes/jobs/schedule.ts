@@ -1,4 +1,5 @@
 /** Starts and stops this instance's participation in a job. */
+import { outOfRange } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { checkNames, integerOf } from '../../api/arguments.js';
 import type { Context } from '../../api/context.js';
@@ -18,13 +19,19 @@ export function every(context: Context, name: string, periodMs: number, job: Job
 }
 
 export function startSchedule(context: Context, settings: JobSettings): Schedule {
-  const { clock, drains, names } = context;
+  const { clock, drains, jobNames } = context;
   context.stopping.throwIfAborted();
+  if (jobNames.has(settings.fullName)) {
+    const expected =
+      'unique among the jobs of a store, because each tick runs only one of them (to replace a job, first close it or abort its signal)';
+    throw outOfRange('name', expected, settings.fullName);
+  }
+
   const stopping = new Scope(context.stopping, settings.signal);
   const aborting = new Scope(context.closing);
   const abortRun = (): void => aborting.abort(stopping.signal.reason);
-  names.addJob(settings.fullName);
-  shared.onAbort(stopping.signal, () => names.removeJob(settings.fullName));
+  jobNames.add(settings.fullName);
+  shared.onAbort(stopping.signal, () => jobNames.delete(settings.fullName));
   drains.add(aborting.signal);
   shared.onAbort(aborting.signal, () => drains.delete(aborting.signal));
   shared.onAbort(stopping.signal, () => wakeUnlessAborted(clock, settings.drainMs, aborting.signal, abortRun));
