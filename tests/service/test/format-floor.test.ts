@@ -1,6 +1,6 @@
 /** A member serves no call below format level 6, and raises a cluster to that level with a majority. */
 import { describe, expect, test } from 'vitest';
-import { MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
+import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
 import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
 import { first, withFee } from './ledger.js';
 import { clusterAtLevel, holdLevel } from './old-level.js';
@@ -17,11 +17,11 @@ async function send(s: Scenario, to: string, body: object) {
 
 describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
   test.each([[IDS], [['n1']]])(
-    'a new cluster of %j starts at the floor, without waiting for a timeout',
+    'a new cluster of %j starts at the newest level, without waiting for a timeout',
     async (ids) => {
       const s = await scenario(protocol, { ids, isStarted: false });
       const startMs = s.clock.now();
-      expect(await s.run(Promise.all(ids.map((id) => levelAtStart(s, id))))).toEqual(ids.map(() => MIN_FORMAT_LEVEL));
+      expect(await s.run(Promise.all(ids.map((id) => levelAtStart(s, id))))).toEqual(ids.map(() => FORMAT_LEVEL));
       expect(s.clock.now() - startMs).toBeLessThan(s.replica('n1').silenceMs / 2);
       expect(s.logs.filter((line) => line.includes('raised the format level'))).toHaveLength(1);
       // A field with this name would replace the severity in a logger that spreads the fields.
@@ -67,6 +67,7 @@ describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
 
 test('a member that is held back refuses clients, but announces the floor', async () => {
   const s = await clusterAtLevel('Raft', 5);
+  await s.restartHeld({}); // In its first start, a founder announces its highest level.
   await s.advance(5_000);
   expect(IDS.map((id) => s.starting[id]!.isReady || s.health(id).ready)).toEqual([false, false, false]);
   expect(await send(s, 'n1', { type: 'ping', clusterId: '' })).toMatchObject({ reason: 'unavailable' });

@@ -6,17 +6,20 @@
  *
  * Unlike the levels of `level-negotiation.ts`, this one needs only a majority, because the cluster would otherwise be
  * unavailable while one member is down. Only a member that answers, and announces a lower level, holds it back.
+ *
+ * If all founders of a new cluster allow a higher level, the leader skips the floor, so that they start at that level.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
 import { FIRST_FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../replicated/format-level.js';
 import { memberIn } from '../../replicated/registry.js';
 import type { LevelReply } from '../../replicated/wire-format.js';
-import { askAll, mergePeers, type Sender } from '../cluster/peer-queries.js';
+import { type Answer, askAll, mergePeers, type Sender } from '../cluster/peer-queries.js';
 import type { WaitLog } from '../cluster/wait-log.js';
 import { deadlineIn, pause, withSignal } from '../deadline.js';
 import type { Settings } from '../options.js';
 import { configuredMembers, type ServiceNode } from '../protocol.js';
+import type { LevelNegotiation } from './level-negotiation.js';
 import type { LogAccess } from './log-access.js';
 
 /** The parts of a member that raising the level uses. */
@@ -29,8 +32,9 @@ export interface FloorContext extends Pick<LogAccess, 'registry' | 'trySystem'> 
   readonly sender: Sender;
   /** Time without a response after which a member counts as down, in milliseconds. */
   readonly silenceMs: number;
-  readonly settings: Pick<Settings, 'log'>;
+  readonly settings: Pick<Settings, 'log' | 'maxFormatLevel'>;
   readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
+  readonly levels: Pick<LevelNegotiation, 'attempt'>;
 }
 
 /** A member that holds the level back. */
@@ -64,8 +68,10 @@ export class FormatFloor {
   /**
    * Makes one attempt to raise the level, and returns whether the cluster has reached it. Call it only once the member
    * has caught up, and the cluster has a state, because the entries that create one set the level too.
+   *
+   * @param isCreating - Whether this is the first start of an initial member.
    */
-  async reach(): Promise<boolean> {
+  async reach(isCreating = false): Promise<boolean> {
     if (this.isReached) return true;
 
     // Normally the leader raises the level. A follower steps in later, because a leader of 0.11 waits for all members.
@@ -74,8 +80,11 @@ export class FormatFloor {
     const isInGrace = clock.now() < this.graceEndMs;
     if (isInGrace && (leader !== id || this.hasUnpublishedMembers())) return false;
 
-    const holders = await this.findHolders();
+    const answers = await this.askLevels();
+    if (isCreating && leader === id && this.allowHigherLevel(answers)) await this.context.levels.attempt();
     if (this.isReached) return true;
+
+    const holders = holdersIn(answers);
     if (holders.length === 0) return this.raise();
     if (isInGrace) return false;
 
@@ -93,12 +102,14 @@ export class FormatFloor {
     return !isRestored && configuredMembers(node).some(({ id }) => memberIn(registry, id) === undefined);
   }
 
-  private async findHolders(): Promise<Holder[]> {
+  private askLevels(): Promise<Map<NodeId, Answer>> {
     const { id, node, sender } = this.context;
-    const answers = await askAll(sender, mergePeers(id, configuredMembers(node)), { type: 'level' });
-    return [...answers].flatMap(([from, answer]) =>
-      answer.type === 'level' && answer.announced < MIN_FORMAT_LEVEL ? [{ ...answer, id: from }] : [],
-    );
+    return askAll(sender, mergePeers(id, configuredMembers(node)), { type: 'level' });
+  }
+
+  private allowHigherLevel(answers: ReadonlyMap<NodeId, Answer>): boolean {
+    const levels = Array.from(answers.values(), (answer) => (answer.type === 'level' ? answer.announced : 0));
+    return Math.min(this.context.settings.maxFormatLevel, ...levels) > MIN_FORMAT_LEVEL;
   }
 
   private async raise(): Promise<boolean> {
@@ -134,6 +145,11 @@ export class FormatFloor {
     this.nextHandoverAtMs = clock.now() + silenceMs;
   }
 }
+
+const holdersIn = (answers: ReadonlyMap<NodeId, Answer>): Holder[] =>
+  [...answers].flatMap(([id, answer]) =>
+    answer.type === 'level' && answer.announced < MIN_FORMAT_LEVEL ? [{ ...answer, id }] : [],
+  );
 
 /** A member of 0.11 announces level 1 until it has started. */
 function reasonOf({ announced, supported }: LevelReply): string {
