@@ -46,11 +46,13 @@ describe('a decision', () => {
   test('that was proposed as a Buffer stays the same if callers overwrite their copies', async () => {
     const node = await begin(partsOf('n1', undefined, undefined, { acceptors: ['n1'] }));
     node.on('chosen', ({ value }) => value.fill(1));
-    // This Buffer has its own memory. The node would copy a small part of a large pool when it is proposed.
-    (await node.propose(Buffer.alloc(5, 'hello'))).fill(2);
+    const buffer = Buffer.alloc(5, 'hello');
+    const proposal = node.propose(buffer);
+    buffer.fill(0);
+    (await proposal).fill(2);
     (await node.decided()).fill(3);
     node.status().decision!.fill(4);
-    expect(await node.decided()).toStrictEqual(Buffer.from('hello'));
+    expect(await node.decided()).toStrictEqual(new TextEncoder().encode('hello'));
   });
 
   test('is reached while one acceptor has a full disk and another a slow one', async () => {

@@ -131,7 +131,7 @@ export class LogNode<
    * Proposes a command, and resolves once it is applied on this node or with the reason why it was not. An abort
    * resolves with `unknown`.
    *
-   * The log keeps the command's bytes without copying them, so they must not change, even after the call resolves.
+   * It copies the command, so you can reuse the buffer at once.
    *
    * @throws TypeError if an argument is invalid.
    * @throws NodeClosed or NodeFailed if the node has already stopped.

@@ -11,17 +11,21 @@ const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetTypes['i
 };
 
 test.each([
-  [1_000_000, 8, 10, 10],
-  [1_000_000, 0, 100, 100],
-  [65_536, 8, 10, 65_536],
-  [70_000, 0, 35_000, 70_000],
-])('in a buffer of %i bytes, a command at %i of length %i retains %i bytes', async (size, offset, length, retained) => {
-  const { driver, clock, puppet } = await stage();
-  void driver.propose(new Uint8Array(new ArrayBuffer(size), offset, length));
-  await clock.settle();
-  const [command] = puppet.steps.flatMap(({ input }) => input.commands ?? []);
-  expect([command.bytes.length, command.bytes.buffer.byteLength]).toEqual([length, retained]);
-});
+  [1_000_000, 8, 10],
+  [10, 0, 10],
+  [70_000, 0, 70_000],
+])(
+  'in a Buffer of %i bytes, a command at %i of length %i is copied, and retains nothing else',
+  async (size, offset, length) => {
+    const { driver, clock, puppet } = await stage();
+    const buffer = Buffer.alloc(size, 1);
+    void driver.propose(buffer.subarray(offset, offset + length));
+    buffer.fill(2);
+    await clock.settle();
+    const [command] = puppet.steps.flatMap(({ input }) => input.commands ?? []);
+    expect([command.bytes.length, command.bytes.buffer.byteLength, command.bytes[0]]).toEqual([length, length, 1]);
+  },
+);
 
 describe('starting a node', () => {
   test('recovers from storage, and passes the boot number, snapshots and next position to the core', async () => {

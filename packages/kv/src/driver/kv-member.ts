@@ -184,10 +184,11 @@ export class KvMember extends Kv {
    * @throws NotApplied if no majority is available, or the snapshot cannot be written.
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
+   * import { createWriteStream } from 'node:fs';
+   * import { pipeline } from 'node:stream/promises';
    *
    * declare const kv: import('@dsys/kv').KvMember;
-   * await writeFile('monday.backup', await kv.backup(), { mode: 0o600, flush: true });
+   * await pipeline(await kv.backup(), createWriteStream('monday.backup', { mode: 0o600, flush: true }));
    * ```
    */
   async backup(options: CallOptions = {}): Promise<KvBackup> {

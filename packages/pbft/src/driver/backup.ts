@@ -82,7 +82,8 @@ async function stream({ driver, guard, snapshots }: BackupParts): Promise<Backup
   const read = async () => ({ outcome: 'readable', index: snapshot.index }) as const;
   const node = { read, takeSnapshot: () => undefined, on: () => () => undefined };
   const headOf = () => encodeBackupHead(head);
-  const backup = await backUpLog({ node, newest: () => snapshot, snapshots, headOf, ended: driver.ended }, {});
+  const { ended, clock } = driver;
+  const backup = await backUpLog({ node, newest: () => snapshot, snapshots, headOf, ended, clock }, {});
   if (backup.outcome !== 'backed-up') return { outcome: 'unknown' };
   return { outcome: 'backed-up', checkpoint, byteLength: backup.byteLength, bytes: backup.bytes };
 }

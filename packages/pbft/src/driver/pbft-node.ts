@@ -1,4 +1,4 @@
-import { isDecodeError, type OptionNames, resolveOptions } from '@dsys/codec';
+import { isDecodeError, isUint8Array, type OptionNames, resolveOptions } from '@dsys/codec';
 import type { Applied, CoreOf, Protocol, Unknown } from '@dsys/core';
 import {
   type Busy,
@@ -381,11 +381,12 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
    * Submits a signed request, and resolves with this replica's result once it has executed the request. Most programs
    * use `PbftClient` and {@link serveClients} instead, which adds admission control.
    *
-   * @param bytes - The output of `encodeRequest`, or a bundle from a `PbftClient`. The node keeps them, so they must not
-   * change, even after the call resolves.
+   * @param request - The output of `encodeRequest`, or a bundle from a `PbftClient`.
    */
-  async request(bytes: Uint8Array, options: CallOptions = {}): Promise<RequestResult> {
+  async request(request: Uint8Array, options: CallOptions = {}): Promise<RequestResult> {
     callOptions('PbftNode.request', options);
+    // The caller may reuse its buffer while the signatures are verified.
+    const bytes = isUint8Array(request) ? new Uint8Array(request) : request;
     let requests: readonly Request[];
     try {
       requests = decodeRequests(this.configuration(), bytes);
@@ -495,12 +496,13 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
    *
    * @example
    * ```ts
-   * import { writeFile } from 'node:fs/promises';
+   * import { createWriteStream } from 'node:fs';
+   * import { pipeline } from 'node:stream/promises';
    * import type { PbftNode } from '@dsys/pbft/driver';
    *
    * declare const node: PbftNode;
    * const backup = await node.backup({ signal: AbortSignal.timeout(60_000) });
-   * if (backup.outcome === 'backed-up') await writeFile('monday.backup', backup.bytes);
+   * if (backup.outcome === 'backed-up') await pipeline(backup.bytes, createWriteStream('monday.backup', { mode: 0o600 }));
    * ```
    */
   async backup(options: CallOptions = {}): Promise<BackupResult> {

@@ -141,6 +141,17 @@ describe('a client', () => {
     expect(await c.nodes.get('n1')!.request(new Uint8Array(3))).toEqual({ outcome: 'malformed' });
   });
 
+  test('may reuse its buffer while its request is verified', async () => {
+    const c = cluster();
+    await c.startAll();
+    const request = { client: `${keyOf(100).publicKey}`, timestamp: 1, operation: bytes('signed') };
+    const buffer = encodeRequest({ ...request, signature: keyOf(100).sign(requestText(checkCluster(c.of), request)) });
+    const result = c.nodes.get('n1')!.request(buffer);
+    buffer.fill(0);
+    await result;
+    for (const lines of await c.lines(1)) expect(lines).toEqual([expect.stringContaining('signed')]);
+  });
+
   test('that times out gets the outcome unknown', async () => {
     const c = cluster();
     await c.start('n1');

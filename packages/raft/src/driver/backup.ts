@@ -1,5 +1,5 @@
 /** Online backup: a file with everything that was committed before the request. */
-import { backUpLog, type CallOptions, type ReadResult } from '@dsys/core/driver';
+import { backUpLog, type CallOptions, type Clock, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
 import type { Configuration } from '../membership/configuration.js';
 import { encodeBackupHead } from '../snapshots/backup.js';
@@ -30,6 +30,7 @@ export interface BackupParts {
   readonly onUnreadable: (name: string) => void;
   /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
+  readonly clock: Clock;
 }
 
 /** Implements `RaftNode.backup`. */

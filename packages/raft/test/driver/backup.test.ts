@@ -95,6 +95,27 @@ test('a backup reuses a snapshot that is recent enough', async () => {
   expect(taken).toEqual(['taken']);
 });
 
+test('a backup that is never read closes its snapshot after a minute', async () => {
+  const storage = openMemory();
+  const node = await cluster.bootstrap('alone', { storage, members: [{ id: 'alone' }] });
+  await cluster.until(() => node.status().role === 'leader');
+  let isOpen = false;
+  vi.spyOn(storage.snapshots, 'read').mockImplementation(async function* () {
+    try {
+      isOpen = true;
+      yield bytesOf('state');
+    } finally {
+      isOpen = false;
+    }
+  });
+
+  await cluster.during(node.backup());
+  expect(isOpen).toBe(true);
+  cluster.clock.advance(60_000);
+  await cluster.clock.settle();
+  expect(isOpen).toBe(false);
+});
+
 test('a backup returns no-snapshot if the disk is full', async () => {
   const storage = openMemory();
   vi.spyOn(storage.snapshots, 'create').mockRejectedValue(new WalError('log-full', 'no room'));

@@ -8,7 +8,6 @@ import type { Components } from '../components.js';
 import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
 import { BUSY, type Busy, type CallOptions, checkedInput, checkSignal, type InputOptions } from './admission.js';
 import { UNKNOWN } from './outstanding.js';
-import { retainedCommand } from './retained-command.js';
 
 const INPUT_OPTION_NAMES = { signal: true, bytes: true, isUrgent: true } as const;
 
@@ -30,7 +29,8 @@ export function submitCommand<V extends ProtocolTypes>(
   if (admission.isOverloaded || admission.isLagging) return Promise.resolve(BUSY);
 
   const { ref, answer } = outstanding.open(command.length, signal);
-  loop.propose({ ref, bytes: retainedCommand(command) });
+  // The log keeps the bytes until it is compacted, whereas the caller may reuse its buffer, or share it with other data.
+  loop.propose({ ref, bytes: new Uint8Array(command) });
   return answer;
 }
 

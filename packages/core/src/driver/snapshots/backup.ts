@@ -10,6 +10,8 @@ import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
 import type { ReadResult } from '../log-node.js';
 import type { CallOptions } from '../requests/admission.js';
 import type { DriverStatus } from '../telemetry/status.js';
+import { type Clock, systemClock } from '../time/clock.js';
+import { BackupStream } from './backup-stream.js';
 
 /** A read times out after one election timeout, so this allows a minute with the default options. */
 const MAX_READ_ATTEMPTS = 100;
@@ -40,6 +42,8 @@ export interface BackupParts<S extends SnapshotHead> {
   readonly onUnreadable?: (name: string) => void;
   /** Resolves when the node has stopped. */
   readonly ended: Promise<void>;
+  /** @internal The node's clock. */
+  readonly clock?: Clock;
 }
 
 const PARTS_NAMES = {
@@ -49,6 +53,7 @@ const PARTS_NAMES = {
   headOf: true,
   onUnreadable: true,
   ended: true,
+  clock: true,
 } as const;
 
 /** A backup that is ready to read, or the reason why there is none. */
@@ -57,7 +62,10 @@ export type LogBackup<S extends SnapshotHead> =
       readonly outcome: 'backed-up';
       readonly snapshot: S;
       readonly byteLength: number;
-      /** The backup file. Read errors are thrown, so a stream that ends normally is complete. */
+      /**
+       * The backup file. Read errors are thrown, so a stream that ends normally is complete. Start to read it within a
+       * minute: after that, it is readable only until a newer snapshot replaces its own.
+       */
       readonly bytes: AsyncIterable<Uint8Array>;
     }
   /** No snapshot could be taken, because nothing is committed or the disk is full or failing. Try another node. */
@@ -70,13 +78,14 @@ export type LogBackup<S extends SnapshotHead> =
  *
  * @example
  * ```ts
- * import { writeFile } from 'node:fs/promises';
+ * import { createWriteStream } from 'node:fs';
+ * import { pipeline } from 'node:stream/promises';
  * import { type BackupParts, backUpLog } from '@dsys/core/driver';
  * import type { SnapshotHead } from '@dsys/core/snapshots';
  *
  * declare const parts: BackupParts<SnapshotHead>;
  * const backup = await backUpLog(parts, {});
- * if (backup.outcome === 'backed-up') await writeFile('cluster.backup', backup.bytes);
+ * if (backup.outcome === 'backed-up') await pipeline(backup.bytes, createWriteStream('cluster.backup', { mode: 0o600 }));
  * ```
  */
 export async function backUpLog<S extends SnapshotHead>(
@@ -95,12 +104,10 @@ export async function backUpLog<S extends SnapshotHead>(
   if (found === 'failed') return { outcome: 'no-snapshot' };
   if (found === 'ended') return { outcome: 'unknown' };
 
-  // Start reading immediately, so that the snapshot stays readable even if a newer one replaces it.
-  const chunks = chunksOf(found.name);
-  const first = await chunks.next();
   const head = headOf(found);
-  const byteLength = head.length + found.bytes;
-  return { outcome: 'backed-up', snapshot: found, byteLength, bytes: fileOf(head, first, chunks) };
+  const file = new BackupStream(head, () => chunksOf(found.name));
+  await file.holdSnapshot(parts.clock ?? systemClock(), ended);
+  return { outcome: 'backed-up', snapshot: found, byteLength: head.length + found.bytes, bytes: file };
 
   async function* chunksOf(name: string): AsyncGenerator<Uint8Array> {
     try {
@@ -147,29 +154,4 @@ async function readBehindBacklog(node: BackupParts<SnapshotHead>['node'], option
     if (read.outcome !== 'unknown' || options.signal?.aborted || attempt === MAX_READ_ATTEMPTS) return read;
     if (node.status?.().state !== 'running' || !(hadBacklog || hasBacklog())) return read;
   }
-}
-
-/**
- * Yields the header, then the chunks. A plain generator would not release the snapshot if its reader left before the
- * first chunk.
- */
-function fileOf(
-  head: Uint8Array,
-  first: IteratorResult<Uint8Array>,
-  chunks: AsyncIterator<Uint8Array>,
-): AsyncIterableIterator<Uint8Array> {
-  const file = (async function* () {
-    yield head;
-    for (let next = first; !next.done; next = await chunks.next()) yield next.value;
-  })();
-  return {
-    [Symbol.asyncIterator]() {
-      return this;
-    },
-    next: () => file.next(),
-    async return() {
-      await chunks.return?.();
-      return file.return(undefined);
-    },
-  };
 }
