@@ -96,19 +96,25 @@ export class LockCluster {
   /** The application in each process. `index.md` shows the same loop. */
   async #compete(id: Id): Promise<never> {
     const clock = this.#clocks.get(id)!;
-    for (;;)
-      await this.#members.get(id)!.withLock(
-        LOCK,
-        async ({ token, signal }) => {
-          this.#record(id, { type: 'acquired', token });
-          while (!signal.aborted) {
-            await new Promise<void>((resolve) => clock.wakeAfter(WORK_MS, resolve));
-            this.#write(id, token);
-          }
-          this.#record(id, { type: 'lost', token });
-        },
-        { ttlSeconds: TTL_SECONDS },
-      );
+    for (;;) {
+      await this.#members
+        .get(id)!
+        .withLock(
+          LOCK,
+          async ({ token, signal }) => {
+            this.#record(id, { type: 'acquired', token });
+            while (!signal.aborted) {
+              await new Promise<void>((resolve) => clock.wakeAfter(WORK_MS, resolve));
+              this.#write(id, token);
+            }
+            this.#record(id, { type: 'lost', token });
+          },
+          { ttlSeconds: TTL_SECONDS },
+        )
+        .catch((error: unknown) => {
+          if (!(error instanceof OutcomeUnknown && error.code === 'lock-lost')) throw error;
+        });
+    }
   }
 
   #write(id: Id, token: number): void {

@@ -154,6 +154,11 @@ export type OutcomeUnknownCode =
    * keys in pages.
    */
   | 'size-limit'
+  /**
+   * A lock or permit of the key-value store was lost before its work ended, so another holder may have run at the same
+   * time. Check what the work wrote, or fence its writes. If this is frequent, raise `ttlSeconds`.
+   */
+  | 'lock-lost'
   /** Unused. The remaining codes of the stores are in this type only for compatibility. */
   | StoreFailureCode;
 

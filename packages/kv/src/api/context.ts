@@ -14,7 +14,6 @@ import { KvError } from '../errors.js';
 import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
 import type { PendingWrites } from '../pending-writes.js';
 import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
-import type { NameChecks } from '../recipes/name-checks.js';
 import type { UpdateQueue } from '../recipes/update.js';
 import type { Telemetry } from './telemetry.js';
 
@@ -48,7 +47,8 @@ export interface Context {
   readonly multiStep: shared.CallQueue;
   /** The keys that have unfinished updates. */
   readonly updates: Map<string, UpdateQueue>;
-  readonly names: NameChecks;
+  /** The full names of the locks whose own key etcd's permissions hide from this client. */
+  readonly unreadableNames: Set<string>;
   /** The full names of the jobs that have not been stopped. */
   readonly jobNames: Set<string>;
   readonly jobStarts: StartLimiter;
@@ -78,6 +78,10 @@ export const isOutage = (error: unknown): boolean =>
 
 /** Whether the store reported that it is full. etcd may have applied the write anyway, so its outcome is unknown. */
 export const isFull = (error: unknown): boolean => error instanceof KvError && error.code === 'quota-exceeded';
+
+/** Whether etcd's permissions exclude a key of the request. */
+export const isDenied = (error: unknown): boolean =>
+  error instanceof NotApplied && error.message.includes('etcdserver: permission denied');
 
 export const wallNow = ({ clock }: Context): number => Math.floor(clock.wallNow?.() ?? Date.now());
 

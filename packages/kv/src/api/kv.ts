@@ -5,7 +5,6 @@ import type { CallOptions, KvBackend } from '../backend.js';
 import { CALL_NAMES } from '../backend-options.js';
 import { PendingWrites } from '../pending-writes.js';
 import { StartLimiter } from '../recipes/jobs/start-limiter.js';
-import { NameChecks } from '../recipes/name-checks.js';
 import { callOptionsOf, checkNames, integerOf } from './arguments.js';
 import type { Context } from './context.js';
 import { KvNamespace } from './namespace.js';
@@ -77,7 +76,7 @@ export class Kv extends KvNamespace {
       writes: new PendingWrites(),
       multiStep: new shared.CallQueue(settings.admission ?? new shared.Admission(clock), MULTI_STEP_WINDOW),
       updates: new Map(),
-      names: new NameChecks(telemetry.log),
+      unreadableNames: new Set(),
       jobNames: new Set(),
       jobStarts: new StartLimiter(clock),
       stopping: stopping.signal,

@@ -238,6 +238,8 @@ export class HeldLease implements Lease {
   #cancelTimer: (() => void) | undefined;
   #revoked: Promise<boolean> | undefined;
   #lastRevocation: Promise<boolean> | undefined;
+  #hasSentRevocation = false;
+  #loss: LeaseEnded | null = null;
   readonly id: bigint;
   readonly ttlSeconds: number;
   readonly signal: AbortSignal = this.#controller.signal;
@@ -254,9 +256,14 @@ export class HeldLease implements Lease {
     if (keepAlive) context.leases.add(this);
   }
 
+  /** The reason why the lease ended before its release, or `null`. Unlike `signal`, it shows a loss while the store closes. */
+  get loss(): LeaseEnded | null {
+    return this.#loss;
+  }
+
   /** Reads the clock, because after a pause other callbacks may run before the overdue timer. */
   isAlive(): boolean {
-    if (this.#context.clock.now() >= this.#deadlineMs) this.end('not-renewed');
+    if (this.#isOverdue()) this.end('not-renewed');
     return !this.signal.aborted;
   }
 
@@ -271,6 +278,7 @@ export class HeldLease implements Lease {
     const isDraining = code === 'closed' && this.#held !== null && this.#context.closing.aborted;
     const isReleasing = isVoluntary && this.#earlierWrites !== null;
     if (!isDraining && !isReleasing) this.#stopRenewing();
+    if (!isVoluntary && !this.#released.signal.aborted) this.#loss ??= new LeaseEnded(code);
     if (this.signal.aborted) return;
 
     // A lost lease expires by itself, and its holder may never call `revoke`.
@@ -283,6 +291,8 @@ export class HeldLease implements Lease {
 
   revoke(): Promise<boolean> {
     const { closing, leases } = this.#context;
+    // Work that blocked the event loop returns before the overdue timer fires.
+    if (this.#held !== null && this.#isOverdue()) this.end('not-renewed');
     this.#beginRelease();
     this.end('released');
     if (this.#revoked !== undefined) return this.#revoked;
@@ -336,6 +346,10 @@ export class HeldLease implements Lease {
     await this.revoke();
   }
 
+  #isOverdue(): boolean {
+    return this.#context.clock.now() >= this.#deadlineMs;
+  }
+
   #beginRelease(): void {
     if (this.#released.signal.aborted) return;
     this.#released.abort();
@@ -356,10 +370,14 @@ export class HeldLease implements Lease {
 
   async #revokeOnce(timeoutMs?: number): Promise<void> {
     if (this.#earlierWrites !== null) await this.#earlierWrites;
+    const isFirstAttempt = !this.#hasSentRevocation;
+    this.#hasSentRevocation = true;
     try {
       await this.#context.backend.revokeLease(this.id, { timeoutMs, priority: 'urgent' });
     } catch (error) {
       if (!isLeaseNotFound(error)) throw error;
+      // The lease cannot have expired yet, so another client has revoked it.
+      if (isFirstAttempt && !this.#isOverdue()) this.#loss ??= new LeaseEnded('expired');
     }
     this.#context.leases.delete(this);
   }

@@ -363,7 +363,8 @@ export class KvNamespace {
    * Waits for a lock. Waiters acquire it in the order of their arrival, and keep waiting through outages. The lock is
    * not reentrant, and interoperates with `etcdctl lock`. Prefer {@link withLock}, which always releases it.
    *
-   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
+   * @param name - A name outside your data, such as `locks/orders/1`. The lock stores keys under `name/`.
+   * @throws RangeError if the name is a key, or has data under `name/`.
    * @throws NotApplied if `timeoutMs` passes, the signal aborts or the store is closed.
    */
   lock(name: string, options: LockOptions = {}): Promise<Lock> {
@@ -373,7 +374,8 @@ export class KvNamespace {
   /**
    * Acquires a lock if it has no holder or waiter, and otherwise returns `null`.
    *
-   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
+   * @param name - A name outside your data, such as `locks/orders/1`. The lock stores keys under `name/`.
+   * @throws RangeError if the name is a key, or has data under `name/`.
    * @throws NotApplied if the store is unreachable.
    */
   tryLock(name: string, options: LockOptions = {}): Promise<Lock | null> {
@@ -384,7 +386,10 @@ export class KvNamespace {
    * Waits for a lock like {@link lock}, runs `work`, releases the lock, and returns the result of `work`. If the lock
    * is lost meanwhile, its signal aborts, and `work` must stop.
    *
-   * @param name - The lock stores keys under `name/`, so choose a name outside your data, such as `locks/orders/1`.
+   * @param name - A name outside your data, such as `locks/orders/1`. The lock stores keys under `name/`.
+   * @throws RangeError if the name is a key, or has data under `name/`.
+   * @throws OutcomeUnknown with the code `lock-lost` if `work` returns after the lock was lost. Its `cause` is a
+   * {@link LeaseEnded}. An error that `work` throws is passed on unchanged.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
@@ -400,8 +405,8 @@ export class KvNamespace {
   /**
    * Returns a fair semaphore. Each holder has a slot, and a fencing token for that slot.
    *
-   * @param limit - Initial maximum number of holders. The first acquisition stores it. After that, the stored limit
-   * applies, and a different argument only logs a warning. Change it with {@link Semaphore.setLimit}.
+   * @param limit - Maximum number of holders. The first acquisition stores it, and the lower of the stored limit and
+   * this one applies. A limit from {@link Semaphore.setLimit} overrides both.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;

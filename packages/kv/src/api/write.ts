@@ -108,7 +108,7 @@ async function grantAndWrite<R extends KvRequest>(
   const deadlineMs = clock.now() + (call.timeoutMs ?? context.timeoutMs);
   const { id } = await backend.grantLease(ttlSeconds, 0n, { ...call, isImplicit: true }).catch((error: unknown) => {
     if (!(error instanceof OutcomeUnknown)) throw error;
-    const code = error.code === 'session-expired' ? 'unavailable' : error.code;
+    const code = error.code === 'session-expired' || error.code === 'lock-lost' ? 'unavailable' : error.code;
     throw new NotApplied(code, `The write was not sent, because its lease was not confirmed (${code}).`);
   });
   const revoke = (): void => void backend.revokeLease(id, { priority: 'urgent' }).catch(() => undefined);

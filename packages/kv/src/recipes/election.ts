@@ -18,6 +18,7 @@ export interface Election {
    * Waits until this candidate is the leader. To stay a candidate after the leadership ends, campaign again.
    *
    * @param value - Data for observers, such as the candidate's address.
+   * @throws RangeError if the election's name is a key, or has data under `name/`.
    * @throws NotApplied if `timeoutMs` passes, the signal aborts or the store is closed.
    */
   campaign(value: Bytes, options?: LockOptions): Promise<Leadership>;

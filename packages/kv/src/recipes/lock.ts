@@ -1,13 +1,15 @@
 /** Fair locks with fencing tokens. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { callOptionsOf, checkFunction } from '../api/arguments.js';
+import { callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
 import { textOf } from '../api/bytes.js';
 import { type Context, isClosed, retry } from '../api/context.js';
-import { type LeaseTiming, TIMING_NAMES, timingOf } from '../api/lease.js';
+import { type HeldLease, type LeaseTiming, TIMING_NAMES, timingOf } from '../api/lease.js';
 import { LightScope, wakeAt } from '../api/scope.js';
 import type { Condition } from '../api/transaction-types.js';
 import { CALL_NAMES } from '../backend-options.js';
+import type { KeyValue } from '../model.js';
+import { refuseKeyOverlap } from './key-overlap.js';
 import { checkName } from './layout.js';
 import { type Admit, contend, instanceOf, isRecoverable, type Ticket } from './queue.js';
 
@@ -26,6 +28,14 @@ export interface LockOptions extends LeaseTiming {
    * @defaultValue none
    */
   readonly signal?: AbortSignal | undefined;
+  /**
+   * Whether to accept a name that is itself a key, or that has data under `name/`. Set it to keep a name that running
+   * instances use, because a renamed lock would not exclude them. Reads of that prefix then return the lock's keys, and
+   * deleting it ends the lock.
+   *
+   * @defaultValue `false`
+   */
+  readonly allowKeyOverlap?: boolean | undefined;
 }
 
 /** The proof that this process holds a lock or a leadership. */
@@ -78,6 +88,8 @@ const CALLERS = {
   withPermit: { waits: true, holder: 'callback' },
 } as const;
 
+const LOCK_NAMES = { ...CALL_NAMES, ...TIMING_NAMES, allowKeyOverlap: true } as const;
+
 /** The causes of a timeout. A waiter's watch is silent in an outage too, so it notices one only when its lease ends. */
 const HELD = 'It was held by others when the store last responded.';
 const NO_RESPONSE = 'The store did not respond in time, so it is unknown whether others hold it.';
@@ -96,10 +108,13 @@ export async function acquire(
   options: LockOptions,
 ): Promise<Ticket | null> {
   checkName('name', name);
-  callOptionsOf(caller, options, { ...CALL_NAMES, ...TIMING_NAMES });
+  callOptionsOf(caller, options, LOCK_NAMES);
   const { clock, closing } = context;
   const { timeoutMs, signal } = options;
   const timing = timingOf(options);
+  const checkKeys = flagOf('allowKeyOverlap', options.allowKeyOverlap)
+    ? undefined
+    : (entries: readonly KeyValue[]): void => refuseKeyOverlap(name, entries);
   const { waits, holder } = CALLERS[caller];
   const startMs = clock.now();
   const failed = `${caller} did not acquire ${JSON.stringify(name)}`;
@@ -116,7 +131,7 @@ export async function acquire(
     return await retry(
       context,
       scope.signal,
-      () => contend(context, { name, value, timing, holder, signal: scope.signal, waits, onWait }, admit),
+      () => contend(context, { name, value, timing, holder, signal: scope.signal, waits, onWait, checkKeys }, admit),
       (error) => {
         if (!isRecoverable(error)) throw error;
         if (!waits) throw new NotApplied('timeout', `${failed}: ${shared.messageOf(error)}`);
@@ -153,13 +168,21 @@ export async function withLock<T>(
   options: LockOptions,
 ): Promise<T> {
   checkFunction('work', work);
-  return whileHolding(lockOf((await acquire(context, { caller: 'withLock', name }, options))!), work);
+  const ticket = (await acquire(context, { caller: 'withLock', name }, options))!;
+  return whileHolding(name, ticket.lease, () => work(lockOf(ticket)));
 }
 
-export async function whileHolding<L extends Lock, T>(held: L, work: (held: L) => T | PromiseLike<T>): Promise<T> {
+/** Runs `work` and releases the lock. It resolves only if the lock was held until then. */
+export async function whileHolding<T>(name: string, lease: HeldLease, work: () => T | PromiseLike<T>): Promise<T> {
+  let result: T;
   try {
-    return await work(held);
+    result = await work();
   } finally {
-    await held.release();
+    await lease.revoke();
   }
+
+  const { loss } = lease;
+  if (loss === null) return result;
+  const message = `The lock ${JSON.stringify(name)} was lost (${loss.code}) before its work ended, so another holder may have run at the same time`;
+  throw Object.assign(new OutcomeUnknown('lock-lost', message), { cause: loss });
 }

@@ -10,8 +10,8 @@
  * the key, which also reads the queue if it is short. A handover takes only the release and a stale read.
  */
 import * as shared from '@dsys/core/service/internal';
-import { type Bytes, bytesOf } from '../api/bytes.js';
-import { type Context, isOutage, retry } from '../api/context.js';
+import { type Bytes, bytesOf, keyOf } from '../api/bytes.js';
+import { type Context, isDenied, isOutage, retry } from '../api/context.js';
 import {
   grantLease,
   grantPipelined,
@@ -24,6 +24,7 @@ import {
 import { LightScope } from '../api/scope.js';
 import type { Comparison, KeyValue, RangeRequest, RangeResponse, TxnResponse } from '../model.js';
 import { untilDeleted } from './key-monitor.js';
+import { KeyOverlap } from './key-overlap.js';
 import { contenderKey, isContender, rangeUnder } from './layout.js';
 
 /** A place in a queue. */
@@ -46,6 +47,8 @@ export interface Waiter {
   readonly waits: boolean;
   /** Called before each wait for an earlier contender, or for a semaphore's slot. */
   readonly onWait?: () => void;
+  /** Receives the key `name` and the keys under it as they are read. It refuses the name by throwing. */
+  readonly checkKeys?: ((entries: readonly KeyValue[]) => void) | undefined;
 }
 
 export interface Contender extends Waiter {
@@ -113,20 +116,34 @@ export const throughOutages = <T>(context: Context, { signal, waits }: Waiter, a
   });
 
 /** The request is idempotent, so a retry after an unknown outcome keeps the place in the queue. */
-function sendJoin({ backend }: Context, { name, value, signal }: Contender, lease: bigint): Promise<TxnResponse> {
+function sendJoin(context: Context, contender: Contender, lease: bigint): Promise<TxnResponse> {
+  const { backend, prefix, unreadableNames } = context;
+  const { name, value, signal, checkKeys } = contender;
   const key = contenderKey(name, lease);
-  return backend.execute(
-    {
-      type: 'txn',
-      compare: [{ key, field: 'createRevision', operator: '=', operand: 0 }],
-      success: [
-        { type: 'range', ...rangeUnder(name), limit: SHORT_QUEUE_KEYS },
-        { type: 'put', key, value, lease },
-      ],
-      failure: [{ type: 'range', key }],
-    },
-    { signal },
-  );
+  const send = (furtherReads: readonly RangeRequest[]): Promise<TxnResponse> =>
+    backend.execute(
+      {
+        type: 'txn',
+        compare: [{ key, field: 'createRevision', operator: '=', operand: 0 }],
+        success: [
+          { type: 'range', ...rangeUnder(name), limit: SHORT_QUEUE_KEYS },
+          ...furtherReads,
+          { type: 'put', key, value, lease },
+        ],
+        failure: [{ type: 'range', key }, ...furtherReads],
+      },
+      { signal },
+    );
+
+  if (checkKeys === undefined || unreadableNames.has(prefix + name)) return send([]);
+
+  // An etcd user may have access to `name/` alone. The key `name` is then not among its data.
+  return send([{ type: 'range', key: keyOf('name', name), keysOnly: true }]).catch(async (error: unknown) => {
+    if (!isDenied(error)) throw error;
+    const response = await send([]);
+    unreadableNames.add(prefix + name);
+    return response;
+  });
 }
 
 /** @param pipelined - The response to the request that was sent with the grant, or `null` if there is none. */
@@ -136,23 +153,24 @@ async function join(
   lease: HeldLease,
   pipelined: TxnResponse | null,
 ): Promise<Joined> {
-  const { name } = contender;
+  const { name, checkKeys } = contender;
   const key = contenderKey(name, lease.id);
   const { succeeded, revision, responses } =
     pipelined ?? (await throughOutages(context, contender, () => sendJoin(context, contender, lease.id)));
+  for (const response of responses) if (response.type === 'range') checkKeys?.(response.entries);
+
   const { entries, more } = responses[0] as RangeResponse;
   if (!succeeded) return { key, lease, token: entries[0]!.createRevision };
   if (more) return { key, lease, token: revision };
 
   const newestFirst = [...entries].sort((a, b) => b.createRevision - a.createRevision);
-  context.names.checkOverlap(context.prefix, name, newestFirst);
   const found = newestFirst.find((entry) => isContender(name, entry));
   return { key, lease, token: revision, predecessor: { found, revision } };
 }
 
 export function findPredecessor(
   context: Context,
-  { name, signal }: Waiter,
+  { name, signal, checkKeys }: Waiter,
   ticket: Place,
   stale = false,
 ): Promise<Search> {
@@ -164,7 +182,7 @@ export function findPredecessor(
     );
     if (!succeeded) throw new LeaseEnded('key-deleted');
     const response = responses[0] as RangeResponse;
-    if (typeof name === 'string') context.names.checkOverlap(context.prefix, name, response.entries);
+    checkKeys?.(response.entries);
     return { ...response, revision };
   });
 }
@@ -282,7 +300,9 @@ export async function contend(
     return ticket;
   } catch (error) {
     // Revoking also prevents a write with an unknown outcome from creating the key later.
-    void lease.withdraw();
+    const withdrawn = lease.withdraw();
+    // The caller must not find a refused contender among its data.
+    if (error instanceof KeyOverlap) await withdrawn;
     throw error;
   } finally {
     scope.abort();

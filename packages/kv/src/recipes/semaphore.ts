@@ -1,12 +1,16 @@
 /**
  * A fair counting semaphore. Waiters form the queue of a lock, and only the first one may take a slot. It waits until
- * there are fewer holders than the stored limit. One transaction then replaces its key in the queue with a slot's key,
+ * there are fewer holders than the limit. One transaction then replaces its key in the queue with a slot's key,
  * under the same lease, if it is still queued and the limit is unchanged.
  *
  * No other waiter can take a slot between that read and the transaction, so no admission exceeds the limit. A slot's
  * create revision is its fencing token.
+ *
+ * The first acquisition creates the limit's key, and only `setLimit` overwrites it. So the key's version shows which of
+ * the two stored the limit, also if an earlier release overwrote it.
  */
 import { assert } from '@dsys/codec';
+import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { callOptionsOf, checkFunction, integerOf } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
@@ -42,6 +46,7 @@ export interface Semaphore {
   /**
    * Waits for a permit, also through outages. Prefer {@link withPermit}, which always releases it.
    *
+   * @throws RangeError if the name is a key, or has data under `name/`.
    * @throws NotApplied if `timeoutMs` passes, the signal aborts or the store is closed.
    */
   acquire(options?: LockOptions): Promise<Permit>;
@@ -51,9 +56,16 @@ export interface Semaphore {
    * @throws NotApplied if the store is unreachable.
    */
   tryAcquire(options?: LockOptions): Promise<Permit | null>;
-  /** Waits for a permit, runs `work`, releases the permit, and returns the result of `work`. */
+  /**
+   * Waits for a permit, runs `work`, releases the permit, and returns the result of `work`.
+   *
+   * @throws OutcomeUnknown with the code `lock-lost` if `work` returns after the permit was lost.
+   */
   withPermit<T>(work: (permit: Permit) => T | PromiseLike<T>, options?: LockOptions): Promise<T>;
-  /** Changes the limit for all instances. Holders above a lower limit keep their permits, and 0 stops all admissions. */
+  /**
+   * Changes the limit for all instances, whichever limit they pass to {@link Kv.semaphore}. Holders above a lower limit
+   * keep their permits, and 0 stops all admissions.
+   */
   setLimit(limit: number, options?: CallOptions): Promise<void>;
   /**
    * Deletes the stored limit, which is all that an unused semaphore keeps in the store. The next acquisition stores its
@@ -94,8 +106,23 @@ class Admission {
   }
 
   async setLimit(limit: number, call: CallOptions | undefined): Promise<void> {
-    await this.#context.backend.execute(this.#putLimit(limit), call);
+    const { backend } = this.#context;
+    const put = this.#putLimit(limit);
+    const { previous, revision } = await backend.execute({ ...put, previous: true }, call);
     this.#expectedLimit = limit;
+    if (previous !== null) return;
+
+    // A new key would pass for the limit of a first acquisition.
+    const isUnchanged = { key: put.key, field: 'modRevision', operator: '=', operand: revision } as const;
+    try {
+      await backend.execute({ type: 'txn', compare: [isUnchanged], success: [put], failure: [] }, call);
+    } catch (error) {
+      if (!(error instanceof NotApplied)) throw error;
+      throw new OutcomeUnknown(
+        'unavailable',
+        `The limit was stored only in part (${error.code}), so call setLimit() again`,
+      );
+    }
   }
 
   async remove(call: CallOptions | undefined): Promise<boolean> {
@@ -195,11 +222,13 @@ class Admission {
 
     if (stored === undefined) return { holders, limit: this.#expectedLimit, limitRevision: 0 };
 
-    const limit = limitIn(stored.text());
-    if (limit === null) {
+    const storedLimit = limitIn(stored.text());
+    if (storedLimit === null) {
       throw new TypeError(`The key ${JSON.stringify(stored.key)} does not hold a limit. Call setLimit().`);
     }
 
+    const isFromSetLimit = stored.version > 1;
+    const limit = isFromSetLimit ? storedLimit : Math.min(storedLimit, this.#expectedLimit);
     this.#warnIfUnexpected(limit);
     return { holders, limit, limitRevision: stored.modRevision };
   }
@@ -217,23 +246,26 @@ class Admission {
   }
 }
 
-export function semaphoreOf(context: Context, name: string, initialLimit: number): Semaphore {
-  const admission = new Admission(context, checkName('name', name), integerOf('limit', initialLimit, 1));
+export function semaphoreOf(context: Context, name: string, givenLimit: number): Semaphore {
+  const admission = new Admission(context, checkName('name', name), integerOf('limit', givenLimit, 1));
 
-  async function permit(
+  const ticketFor = (
     caller: 'acquire' | 'tryAcquire' | 'withPermit',
     options: LockOptions = {},
-  ): Promise<Permit | null> {
-    const ticket = await acquire(context, { caller, name, admit: (...args) => admission.admit(...args) }, options);
-    return ticket && { ...lockOf(ticket), slot: slotIn(name, ticket.key)! };
-  }
+  ): Promise<Ticket | null> =>
+    acquire(context, { caller, name, admit: (...args) => admission.admit(...args) }, options);
+  const permitOf = (ticket: Ticket): Permit => ({ ...lockOf(ticket), slot: slotIn(name, ticket.key)! });
 
   return {
-    acquire: async (options) => (await permit('acquire', options))!,
-    tryAcquire: (options) => permit('tryAcquire', options),
+    acquire: async (options) => permitOf((await ticketFor('acquire', options))!),
+    async tryAcquire(options) {
+      const ticket = await ticketFor('tryAcquire', options);
+      return ticket && permitOf(ticket);
+    },
     async withPermit(work, options) {
       checkFunction('work', work);
-      return whileHolding((await permit('withPermit', options))!, work);
+      const ticket = (await ticketFor('withPermit', options))!;
+      return whileHolding(name, ticket.lease, () => work(permitOf(ticket)));
     },
     async setLimit(limit, options) {
       await admission.setLimit(integerOf('limit', limit, 0), callOptionsOf('setLimit', options, CALL_NAMES));

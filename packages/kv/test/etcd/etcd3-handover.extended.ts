@@ -20,18 +20,23 @@ async function connectBoth() {
 describeWith([ETCD, ETCDCTL], 'connectKv together with etcd3', () => {
   test('their locks do not exclude each other, but a process that takes both excludes either', async () => {
     const { etcd, kv } = await connectBoth();
+    // etcd3 stores its lock in the key `job` itself.
+    const options = { allowKeyOverlap: true };
     const isFreeForKv = async () => {
-      const lock = await kv.tryLock('job');
+      const lock = await kv.tryLock('job', options);
       await lock?.release();
       return lock !== null;
     };
     expect(await etcd.lock('job').do(isFreeForKv)).toBe(true);
 
-    await kv.withLock('job', () =>
-      etcd.lock('job').do(async () => {
-        expect(await isFreeForKv()).toBe(false);
-        await expect(etcd.lock('job').acquire()).rejects.toThrow(EtcdLockFailedError);
-      }),
+    await kv.withLock(
+      'job',
+      () =>
+        etcd.lock('job').do(async () => {
+          expect(await isFreeForKv()).toBe(false);
+          await expect(etcd.lock('job').acquire()).rejects.toThrow(EtcdLockFailedError);
+        }),
+      options,
     );
   });
 

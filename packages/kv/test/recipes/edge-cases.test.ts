@@ -213,7 +213,7 @@ test('the leader is found behind many other keys, and in one request if it comes
   await finish(Promise.all([...'uvwxyz'].map((key) => kv.put(`e/${key}`, ''))));
   requests.length = 0;
   expect([(await finish(election.leader()))?.text(), requests.length]).toEqual(['first', 1]);
-  await finish(first.resign().then(() => election.campaign('second')));
+  await finish(first.resign().then(() => election.campaign('second', { allowKeyOverlap: true })));
   expect((await finish(election.leader()))?.text()).toBe('second');
 });
 

@@ -117,23 +117,13 @@ describe('deleted keys', () => {
 
 describe('warnings', () => {
   test("a name that overlaps the application's keys is logged once, and a nested recipe is not", async () => {
-    const { instance, finish } = await virtualInstances();
+    const { instance, finish, elapse } = await virtualInstances();
     const { kv, logged } = instance();
     const app = kv.namespace('app/');
-    await finish(
-      Promise.all([
-        app.put('cache/home', ''),
-        app.put('users/0', ''),
-        app.lock('a/b'),
-        app.semaphore('a/s', 1).acquire(),
-      ]),
-    );
-    cron(app, 'cache', '0 3 * * *', idle);
-    for (const name of ['a', 'users', 'users']) await finish(app.withLock(name, idle));
-    expect(logged('warn')).toMatchObject([
-      { lock: 'app/cache', key: 'app/cache/home' },
-      { lock: 'app/users', key: 'app/users/0' },
-    ]);
+    await finish(Promise.all([app.put('cache/home', ''), app.lock('a/b'), app.semaphore('a/s', 1).acquire()]));
+    for (const name of ['a', 'cache']) cron(app, name, '0 3 * * *', idle);
+    await elapse(200);
+    expect(logged('warn')).toMatchObject([{ job: 'app/cache', key: 'app/cache/home' }]);
   });
 
   test('a tick that exceeds maxLatenessMs is logged at once, and only once', async () => {

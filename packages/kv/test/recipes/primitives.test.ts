@@ -114,7 +114,7 @@ describe('put with a TTL', () => {
 });
 
 describe('semaphore', () => {
-  test('the stored limit wins over a different argument, with one warning', async () => {
+  test('the stored limit wins over a higher argument, with one warning', async () => {
     const { store, instance, finish } = await virtualInstances();
     const [a, b] = [instance('a'), instance('b')];
     for (let i = 0; i < 2; i++) await finish(a.kv.semaphore('s', 2).acquire());
@@ -132,6 +132,17 @@ describe('semaphore', () => {
     ]);
     await finish(store.put('s/.limit', 'many'));
     await expect(finish(larger.acquire())).rejects.toThrow('does not hold a limit');
+  });
+
+  test('a first setLimit keeps a later limit, and has an unknown outcome if its second write fails', async () => {
+    const { store, instance, finish } = await virtualInstances();
+    const { kv, inject } = instance();
+    const isSecondWrite = ({ type }) => type === 'txn';
+    inject(isSecondWrite, (send) => store.semaphore('s', 1).setLimit(7).then(send));
+    await finish(kv.semaphore('s', 1).setLimit(5));
+    expect(await finish(store.getText('s/.limit'))).toBe('7');
+    inject(isSecondWrite, failBefore(UNREACHABLE));
+    await expect(finish(kv.semaphore('t', 1).setLimit(5))).rejects.toBeInstanceOf(OutcomeUnknown);
   });
 
   test('a holder that is cut off is aborted before its slot is reused', async () => {

@@ -1,10 +1,11 @@
 /** The round trips of a lock, and the failures that its shortcuts must survive. */
+import { NotApplied } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
 import type { CallOptions, KvBackend } from '../../src/backend.js';
 import type { TxnResponse } from '../../src/model.js';
 import { isReadOnly } from '../../src/store/validation.js';
 import { track } from '../virtual-cluster.js';
-import { FULL, failBefore, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
 
 type Grant = ReturnType<KvBackend['grantLease']>;
 
@@ -95,8 +96,36 @@ test("an application's own backend receives real signals", async () => {
 test('a holder is found after more keys than joining reads', async () => {
   const { store, finish } = await virtualInstances();
   await finish(Promise.all(Array.from({ length: 20 }, (_, i) => store.put(`l/-${i}`, ''))));
-  await finish(store.lock('l'));
-  expect(await finish(store.tryLock('l'))).toBeNull();
+  await finish(store.lock('l', { allowKeyOverlap: true }));
+  expect(await finish(store.tryLock('l', { allowKeyOverlap: true }))).toBeNull();
+});
+
+describe('a name that overlaps data', () => {
+  test('is refused behind a queue that is too long to be read while joining', async () => {
+    const { store, finish } = await virtualInstances();
+    await finish(store.put('l/z', ''));
+    const holder = await finish(store.lock('l', { allowKeyOverlap: true }));
+    for (let i = 0; i < 20; i++) track(store.withLock('l', () => {}, { allowKeyOverlap: true }));
+    const last = store.lock('l');
+    track(holder.release());
+    await expect(finish(last)).rejects.toThrow('overlaps the key "l/z"');
+  });
+
+  test('is refused if the response to joining was lost', async () => {
+    const { store, instance, finish } = await virtualInstances();
+    const { kv, inject } = instance();
+    await finish(store.put('l', ''));
+    inject(puts('l/'), failAfter(UNKNOWN));
+    await expect(finish(kv.lock('l'))).rejects.toThrow('overlaps the key "l"');
+  });
+});
+
+test('a client that may not read the key of a name gets the lock, and later ones in one request', async () => {
+  const { instance, finish } = await virtualInstances();
+  const { kv, inject, requests } = instance();
+  inject(puts('l/'), failBefore(new NotApplied('rejected', 'etcdserver: permission denied')));
+  for (let i = 0; i < 2; i++) await finish(kv.withLock('l', () => {}));
+  expect(requests).toMatchObject([3, 2, 2].map((length) => ({ success: { length } })));
 });
 
 test.each(['is current', 'is behind', 'fails'])(

@@ -99,6 +99,23 @@ export function primitiveTests(f: Fixture): void {
       expect(permits.map((permit) => permit?.slot ?? 'none').sort()).toEqual([0, 1, 2, 3, 'none', 'none']);
     });
 
+    /** Returns the number of permits that an instance with this limit gets, and releases them. */
+    async function capacityFor(limit: number) {
+      const permits = await Promise.all(upTo(5).map(() => f.kv.semaphore(k('s'), limit).tryAcquire(LONG)));
+      await Promise.all(permits.map((permit) => permit?.release()));
+      return permits.filter((permit) => permit !== null).length;
+    }
+
+    test('the lower of the stored and the given limit applies, and the stored one stays', async () => {
+      expect([await capacityFor(3), await capacityFor(1), await capacityFor(4)]).toEqual([3, 1, 3]);
+    });
+
+    test.each(['new', 'used'])('setLimit on a %s semaphore overrides the given limit', async (state) => {
+      if (state === 'used') await capacityFor(3);
+      await f.other.semaphore(k('s'), 3).setLimit(3);
+      expect([await capacityFor(1), await capacityFor(4), await f.kv.getText(k('s/.limit'))]).toEqual([3, 3, '3']);
+    });
+
     test('a higher limit admits a waiter, and a lower one counts the holders of removed slots', async () => {
       const semaphore = f.kv.semaphore(k('s'), 1);
       const first = await semaphore.acquire(LONG);

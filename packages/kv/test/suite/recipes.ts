@@ -91,12 +91,13 @@ export function recipeTests(f: Fixture): void {
       expect(await last).toBe(true);
     });
 
-    test('nested names and plain keys under the name do not block a lock, or hide its holder', async () => {
+    test('with allowKeyOverlap, nested names and plain keys do not block a lock, or hide its holder', async () => {
+      const options = { ...LONG, allowKeyOverlap: true };
       await f.kv.put(k('a/beef'), 'data');
       await f.kv.lock(k('a/b'), LONG);
-      expect(await f.other.tryLock(k('a'), LONG)).not.toBeNull();
+      expect(await f.other.tryLock(k('a'), options)).not.toBeNull();
       await f.kv.txn({ do: [1, 2, 3, 4, 5, 6].map((n) => ({ put: k(`a/data/${n}`), value: '' })) });
-      expect(await f.kv.tryLock(k('a'), LONG)).toBeNull();
+      expect(await f.kv.tryLock(k('a'), options)).toBeNull();
     });
 
     test.each(['deleted', 'overwritten'])(
@@ -111,6 +112,28 @@ export function recipeTests(f: Fixture): void {
         expect((await write()).succeeded).toBe(false);
       },
     );
+
+    describe.each<[string, (work: (lock: Lock) => unknown) => Promise<unknown>]>([
+      ['withLock', (work) => f.kv.withLock(k('l'), work, LONG)],
+      ['withPermit', (work) => f.kv.semaphore(k('l'), 1).withPermit(work, LONG)],
+    ])('%s', (_, hold) => {
+      const LOST = { name: 'OutcomeUnknown', code: 'lock-lost' };
+      const lose = ({ signal }: Lock) => f.other.delete({ prefix: k('l/') }).then(() => aborted(signal));
+
+      test('rejects if its work returns after the key was deleted', async () => {
+        await expect(hold(lose)).rejects.toMatchObject({ ...LOST, cause: { code: 'key-deleted' } });
+      });
+
+      test('rejects if its work returns as soon as the lease was revoked', async () => {
+        const revoke = ({ guard }: Lock) => f.kv.backend.revokeLease(guard.lease as bigint);
+        await expect(hold(revoke)).rejects.toMatchObject(LOST);
+      });
+
+      test("passes on the work's own error after a loss, and its result after an early release", async () => {
+        await expect(hold((lock) => lose(lock).then(() => Promise.reject('own')))).rejects.toBe('own');
+        expect(await hold((lock) => lock.release().then(() => 'done'))).toBe('done');
+      });
+    });
 
     test('a waiter whose lease is revoked joins the queue again with a new token', async () => {
       const holder = await f.kv.lock(k('l'), LONG);

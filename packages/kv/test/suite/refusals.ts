@@ -1,5 +1,6 @@
 /** The part of the shared suite for the calls that are refused, because they would lose or mix up data. */
 import { describe, expect, test } from 'vitest';
+import type { LockOptions } from '../../src/api/index.js';
 import { cron } from '../../src/recipes/jobs/cron.js';
 import { LONG } from './recipes.js';
 import type { Fixture } from './suite.js';
@@ -16,6 +17,47 @@ export function refusalTests(f: Fixture): void {
     await expect(f.kv.putJson(k('v'), quotas)).rejects.toThrow('value.quotas[0] is an object of type Map');
     await expect(f.kv.updateJson(k('v'), () => ({ cents: Number.NaN }))).rejects.toThrow('value.cents is NaN');
     expect(await f.other.get(k('v'))).toMatchObject({ version: 1 });
+  });
+
+  describe.each<[string, (name: string, options: LockOptions) => Promise<unknown>]>([
+    ['lock', (name, options) => f.kv.lock(name, options)],
+    ['tryLock', (name, options) => f.kv.tryLock(name, options)],
+    ['withLock', (name, options) => f.kv.withLock(name, () => 'held', options)],
+    ['campaign', (name, options) => f.kv.elect(name).campaign('', options)],
+    ['a semaphore', (name, options) => f.kv.semaphore(name, 1).acquire(options)],
+  ])('%s', (_, acquire) => {
+    test.each(['n', 'n/milk'])('refuses the name n next to the key %s, unless allowKeyOverlap is set', async (key) => {
+      await f.other.put(k(key), '');
+      const message = expect.stringContaining(`overlaps the key "${k(key)}"`);
+      await expect(acquire(k('n'), LONG)).rejects.toMatchObject({ name: 'RangeError', code: 'bad-option', message });
+      expect(await f.other.count({ prefix: k('') })).toBe(1);
+      expect(await acquire(k('n'), { ...LONG, allowKeyOverlap: true })).not.toBeNull();
+    });
+  });
+
+  describe('the name of a lock', () => {
+    test('is refused if a service has instances under it', async () => {
+      await f.other.register(k('api'), 'a1', '', LONG);
+      await expect(f.kv.namespace(k('')).lock('api', LONG)).rejects.toThrow('overlaps the key "api/a1"');
+    });
+
+    test('is accepted above any number of nested recipes, and refused if data follows them', async () => {
+      await Promise.all([
+        ...Array.from({ length: 20 }, (_, i) => f.other.lock(k(`n/${i}`), LONG)),
+        f.other.elect(k('n/election')).campaign('', LONG),
+        f.other.semaphore(k('n/semaphore'), 1).acquire(LONG),
+        new Promise((resolve) => f.other.every(k('n/job'), HOUR_MS, resolve, LONG)),
+        f.other.put(k('n-sibling'), ''),
+      ]);
+      expect(await f.kv.withLock(k('n'), () => 'held', LONG)).toBe('held');
+      await f.other.put(k('n/z'), '');
+      await expect(f.kv.tryLock(k('n'), LONG)).rejects.toThrow(`overlaps the key "${k('n/z')}"`);
+    });
+  });
+
+  test('a job runs although its name is a key and has data under it', async () => {
+    await Promise.all([f.kv.put(k('j'), ''), f.kv.put(k('j/data'), '')]);
+    expect(await new Promise((resolve) => f.kv.every(k('j'), HOUR_MS, resolve, LONG))).toMatchObject({ attempt: 1 });
   });
 
   describe('the prefix of a namespace', () => {

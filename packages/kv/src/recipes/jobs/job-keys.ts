@@ -6,12 +6,12 @@
  * or etcd denies access to it, this instance falls back on the claim that it last saw.
  */
 import { assert } from '@dsys/codec';
-import { NotApplied } from '@dsys/core/service';
 import { keyOf, textOf } from '../../api/bytes.js';
-import { type Context, wallNow } from '../../api/context.js';
+import { type Context, isDenied, wallNow } from '../../api/context.js';
 import { LeaseEnded } from '../../api/lease.js';
 import type { CallOptions } from '../../backend.js';
 import type { Comparison, KvRequest, PutRequest, RangeResponse, TxnRequest, TxnResponse } from '../../model.js';
+import { firstDataKey } from '../key-overlap.js';
 import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.js';
 import { isQueued, type Ticket } from '../queue.js';
 import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.js';
@@ -43,9 +43,6 @@ const txn = (compare: readonly Comparison[], success: readonly KvRequest[], fail
   failure,
 });
 
-const isDenied = (error: unknown): boolean =>
-  error instanceof NotApplied && error.message.includes('etcdserver: permission denied');
-
 export class JobKeys {
   readonly #context: Context;
   readonly #name: string;
@@ -53,6 +50,7 @@ export class JobKeys {
   #copyKey: Uint8Array | null;
   #lastClaimedMs = UNCLAIMED;
   #contestedMs = UNCLAIMED;
+  #hasWarnedOfOverlap = false;
 
   constructor(context: Context, fullName: string) {
     this.#context = context;
@@ -62,12 +60,12 @@ export class JobKeys {
 
   /** Stores a schedule unless the job already has it. Returns the time since which the job has had it. */
   async register(own: ScheduleRecord, call: CallOptions): Promise<number> {
-    const { root, names } = this.#context;
+    const { root } = this.#context;
     const put = this.#put(SCHEDULE, own);
     const sample = { type: 'range', ...rangeUnder(this.#name), keysOnly: true, limit: OVERLAP_SAMPLE } as const;
     const { responses } = await root.execute(txn([], [{ type: 'range', key: put.key }, sample]), call);
     const [schedule, sampled] = responses as [RangeResponse, RangeResponse];
-    names.checkOverlap('', this.#name, sampled.entries);
+    this.#warnOfOverlap(firstDataKey(sampled.entries));
 
     const stored = scheduleIn(schedule.entries[0]);
     if (stored?.schedule === own.schedule && stored.sinceMs <= own.sinceMs) return stored.sinceMs;
@@ -161,6 +159,14 @@ export class JobKeys {
   /** Records a run's outcome if the lock is still held. Otherwise the next holder records it as crashed. */
   async finish(ticket: Ticket, run: RunRecord, call: CallOptions): Promise<void> {
     await this.#context.root.execute(txn(this.#isHeld(ticket), [this.#put(LAST_RUN, run)]), call);
+  }
+
+  /** A lock with such a name is refused. A job has no caller to receive the error, and would silently stop running. */
+  #warnOfOverlap(key: string | undefined): void {
+    if (key === undefined || this.#hasWarnedOfOverlap) return;
+    this.#hasWarnedOfOverlap = true;
+    const message = 'a job shares its prefix with other keys; rename it, because deleting the prefix aborts its run';
+    this.#context.telemetry.log('warn', message, { job: this.#name, key });
   }
 
   /** Returns the time of a missing claim. Deleting a claim from a wrong clock is the documented way to resume a job. */

@@ -15,6 +15,7 @@ import type { Ownership } from '../lock.js';
  * | `background task failed` | error | `recipe`, `key`, `error` |
  * | `job skipped late ticks` | warn | `job`, `firstSkippedMs`, `maxLatenessMs` |
  * | `restored the deleted keys of a job` | warn | `job` |
+ * | `a job shares its prefix with other keys; …` | warn | `job`, `key` |
  * | `job run was stopped` | info | `job`, `attempt` |
  * | `job skipped ticks` | info | `job`, `firstSkippedMs`, `scheduledMs` |
  * | `job run succeeded` | debug | `job`, `durationMs` |

@@ -88,6 +88,11 @@ describeWith([ETCD, ETCDCTL], 'users', () => {
     await expect(kv.watch({ prefix: 'outside', fromRevision: 1 }).ready).rejects.toThrow('permission denied');
   });
 
+  test('a lock works if only the keys under its name are permitted', async () => {
+    await root('role grant-permission app --prefix readwrite mutex/');
+    expect(await (await connectTo([etcd], app)).withLock('mutex', () => 'held')).toBe('held');
+  });
+
   test('a job runs with a warning if the copy of its claim is outside the permitted keys', async () => {
     const warnings: unknown[] = [];
     const kv = await connectTo([etcd], {
