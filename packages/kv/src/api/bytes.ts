@@ -1,5 +1,6 @@
 /** Converts keys and values between the application's types and bytes. */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
+import { compareBytes } from '../keys.js';
 
 /** A key or value. A string is stored as UTF-8. Bytes are copied, so you may reuse the buffer at once. */
 export type Bytes = string | Uint8Array;
@@ -75,3 +76,9 @@ export function keyOf(argument: string, key: Bytes): Uint8Array {
 }
 
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);
+
+/** Decodes UTF-8, or returns `null` if the bytes are invalid. `textOf` gives different invalid bytes the same text. */
+export function losslessTextOf(bytes: Uint8Array): string | null {
+  const text = textOf(bytes);
+  return text.includes('\ufffd') && compareBytes(encoder.encode(text), bytes) !== 0 ? null : text;
+}

@@ -470,8 +470,7 @@ export class KvNamespace {
   }
 
   /**
-   * Follows the list of a service's instances, sorted by ID. All readers of the view get the same array, so copy it
-   * before you change it.
+   * Follows the list of a service's instances, sorted by ID. The array is frozen, because all readers share it.
    *
    * @example
    * ```ts

@@ -17,7 +17,7 @@ import { Scope } from '../api/scope.js';
 import { compareBytes } from '../keys.js';
 import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
 import { untilDeleted } from './key-monitor.js';
-import { checkId, checkName, keyUnder, rangeUnder } from './layout.js';
+import { checkId, checkName, isRecipeKey, keyUnder, rangeUnder } from './layout.js';
 import { type LiveView, RangeView } from './live-view.js';
 import { isRecoverable } from './queue.js';
 
@@ -158,16 +158,17 @@ export async function register(
 export function discover(context: Context, service: string, options: BackgroundOptions): LiveView<readonly Instance[]> {
   const range = rangeUnder(checkName('service', service));
   const prefixBytes = range.key.length;
+  // Keys with a further slash belong to a nested name, such as `cache/eu` under `cache`.
+  const isChild = (key: Uint8Array): boolean => key.length > prefixBytes && !key.includes(SLASH, prefixBytes);
+
   return new RangeView<readonly Instance[]>(context, {
     range,
     report: reporterOf(context, 'discover', service, checkNames('discover', options, BACKGROUND_NAMES)),
     signal: options.signal,
-    // Keys with a further slash belong to a nested name, such as `cache/eu` under `cache`.
-    includes: ({ key }) => key.length > prefixBytes && !key.includes(SLASH, prefixBytes),
+    includes: (entry) => isChild(entry.key) && !isRecipeKey(entry),
+    extend: (entry) => Object.assign(entry, { id: entry.key.slice(service.length + 1) }),
     summarize: (entries) =>
-      [...entries.values()]
-        .sort((a, b) => compareBytes(a.keyBytes, b.keyBytes))
-        .map((entry) => Object.assign(entry, { id: entry.key.slice(service.length + 1) })),
+      Object.freeze([...entries.values()].sort((a, b) => compareBytes(a.keyBytes, b.keyBytes)) as Instance[]),
     isEqual: (a, b) =>
       a.length === b.length &&
       a.every(({ id, modRevision }, i) => id === b[i]!.id && modRevision === b[i]!.modRevision),

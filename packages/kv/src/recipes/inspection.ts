@@ -1,7 +1,7 @@
 /** Lists the locks, jobs and services in a store. There is no index, so it scans the keys and recognizes their layout. */
 
 import { callOptionsOf } from '../api/arguments.js';
-import { bytesOf, textOf } from '../api/bytes.js';
+import { bytesOf, losslessTextOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
 import { Entry } from '../api/entry.js';
 import { pagesOf } from '../api/scan.js';
@@ -98,7 +98,8 @@ async function groupsOf(
   for await (const page of pagesOf(backend, { type: 'range', ...range, keysOnly: true }, KEYS_PER_PAGE, call)) {
     const reads = page.entries
       .filter((stored) => {
-        const { name, child } = split(textOf(stored.key));
+        // The names and IDs of recipes are strings.
+        const { name, child } = split(losslessTextOf(stored.key) ?? '');
         return name !== '' && (isSelected(child, stored) || isContender(name, stored));
       })
       .map(({ key }) => ({ type: 'range', key, revision: page.revision }) as const);

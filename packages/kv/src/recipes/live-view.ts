@@ -1,7 +1,8 @@
 /** A local copy of a range: it lists the keys, watches from that revision, and lists again if the watch fails. */
+import { spacedHex } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { textOf } from '../api/bytes.js';
+import { losslessTextOf } from '../api/bytes.js';
 import { type Context, retry } from '../api/context.js';
 import { Entry } from '../api/entry.js';
 import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.js';
@@ -13,7 +14,7 @@ import type { KeyRange, KeyValue } from '../model.js';
 
 /**
  * A value that follows the store in the background, through outages and compactions. While the store is unreachable, it
- * keeps the last known value.
+ * keeps the last known value. All readers share that value, so it is frozen.
  *
  * A `for await` loop receives the current value, and then the latest one after each change. A slow loop skips values.
  * The loop ends when the view or the store is closed. Leaving a loop does not affect the view or its other loops. A view
@@ -39,12 +40,16 @@ export interface ViewDefinition<T> {
   readonly listsOnReconnect?: boolean;
   report(error: unknown): void;
   includes(entry: KeyValue): boolean;
+  /** Adds fields to a new entry, before it is frozen. */
+  extend?(entry: Entry): void;
   /** Called before the view applies a deletion that is the only change of its revision. Loops can skip that revision. */
   onSingleDeletion?(key: string): void;
   summarize(entries: ReadonlyMap<string, Entry>): T;
   /** Without it, every change counts, and `summarize` runs only when the value is read. */
   isEqual?(a: T, b: T): boolean;
 }
+
+const MAX_REPORTED_KEY_BYTES = 64;
 
 interface ViewState<T> {
   /** It is updated in place. */
@@ -168,11 +173,22 @@ class Follower<T> {
   }
 
   async #follow(): Promise<void> {
-    const { range, includes, listsOnReconnect, onSingleDeletion } = this.#definition;
+    const { range, includes, extend, listsOnReconnect, onSingleDeletion } = this.#definition;
     const scope = new Scope(this.#scope.signal);
     const { signal } = scope;
     const entries = new Map<string, Entry>();
-    const add = (entry: Entry): void => void entries.set(entry.key, entry);
+    const binaryKeys: Uint8Array[] = [];
+
+    const add = (stored: KeyValue, isNew: boolean): void => {
+      const key = losslessTextOf(stored.key);
+      if (key === null) {
+        if (isNew) binaryKeys.push(stored.key);
+        return;
+      }
+      const entry = new Entry(stored, key);
+      extend?.(entry);
+      entries.set(key, Object.freeze(entry));
+    };
 
     try {
       let revision = 0;
@@ -180,29 +196,40 @@ class Follower<T> {
         signal,
       })) {
         revision = page.revision;
-        for (const entry of page.entries) if (includes(entry)) add(new Entry(entry));
+        for (const entry of page.entries) if (includes(entry)) add(entry, true);
       }
 
       this.#publish({ entries, revision });
+      this.#reportBinaryKeys(binaryKeys.splice(0));
+
       const request = { ...range, fromRevision: revision + 1, endsOnReconnect: listsOnReconnect };
       const stream = await openStream(this.#context, request, signal);
       for (let batch = await stream.next(); batch !== null; batch = await stream.next()) {
         const { changes } = batch;
         for (const [i, { type, entry }] of changes.entries()) {
           if (type === 'put' && includes(entry)) {
-            add(new Entry(entry));
+            add(entry, entry.version === 1);
           } else {
-            const key = textOf(entry.key);
+            const key = losslessTextOf(entry.key);
+            if (key === null) continue;
             const isSingle = [i - 1, i + 1].every((other) => changes[other]?.entry.modRevision !== entry.modRevision);
             if (isSingle) onSingleDeletion?.(key);
             entries.delete(key);
           }
         }
         this.#publish({ entries, revision: batch.revision });
+        this.#reportBinaryKeys(binaryKeys.splice(0));
       }
     } finally {
       scope.abort();
     }
+  }
+
+  #reportBinaryKeys(keys: readonly Uint8Array[]): void {
+    if (keys.length === 0) return;
+    const example = spacedHex(keys[0]!.subarray(0, MAX_REPORTED_KEY_BYTES));
+    const problem = `The view leaves out keys that are not UTF-8 (${keys.length} found, the first with the bytes ${example}).`;
+    this.#definition.report(new TypeError(`${problem} Read them with scan() and watch(), which have keyBytes.`));
   }
 
   #publish(state: ViewState<T>): void {

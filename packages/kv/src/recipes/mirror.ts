@@ -11,9 +11,9 @@ import { type LiveView, RangeView } from './live-view.js';
 
 /**
  * A local copy of the keys with a prefix. It always equals the store at one revision, and never goes back. It may lag
- * behind completed writes. Keys include the prefix, and must be UTF-8.
+ * behind completed writes. Keys include the prefix. A key that is not UTF-8 is left out, and reported to `onError`.
  *
- * `current` and a `for await` loop return a map that later changes do not affect, which costs one copy per change.
+ * `current` and a `for await` loop return a read-only map that later changes do not affect, which costs one copy per change.
  * `get`, `getText` and `getJson` copy nothing. All reads throw until `ready` has resolved.
  */
 export interface Mirror extends LiveView<ReadonlyMap<string, Entry>> {
@@ -27,6 +27,16 @@ export interface Mirror extends LiveView<ReadonlyMap<string, Entry>> {
   getJson<T = unknown>(key: string): T | undefined;
 }
 
+function refuseChange(): never {
+  throw new TypeError("A mirror's map is read-only, because all readers share it. Change a copy: new Map(map).");
+}
+
+/** `Object.freeze` does not protect a map's entries. Unlike a subclass, the result still equals an ordinary map. */
+function frozenCopyOf(entries: ReadonlyMap<string, Entry>): ReadonlyMap<string, Entry> {
+  const refusal = { value: refuseChange };
+  return Object.freeze(Object.defineProperties(new Map(entries), { set: refusal, delete: refusal, clear: refusal }));
+}
+
 export class PrefixMirror extends RangeView<ReadonlyMap<string, Entry>> implements Mirror {
   readonly #prefix: string;
 
@@ -36,7 +46,7 @@ export class PrefixMirror extends RangeView<ReadonlyMap<string, Entry>> implemen
       report: reporterOf(context, 'mirror', prefix, checkNames('mirror', options, BACKGROUND_NAMES)),
       signal: options.signal,
       includes: () => true,
-      summarize: (entries) => new Map(entries),
+      summarize: frozenCopyOf,
     });
     this.#prefix = prefix;
   }

@@ -12,7 +12,7 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
-import { type Bytes, bytesOf, keyOf, textOf } from '../api/bytes.js';
+import { type Bytes, bytesOf, keyOf, losslessTextOf, textOf } from '../api/bytes.js';
 import { type Context, isFull, remainingMs } from '../api/context.js';
 import { jsonOf } from '../api/json.js';
 import { wakeAt } from '../api/scope.js';
@@ -20,7 +20,6 @@ import type { UpdateOptions } from '../api/types.js';
 import { inSteps, sendWithTtl, ttlOf } from '../api/write.js';
 import type { CallOptions } from '../backend.js';
 import { CALL_NAMES } from '../backend-options.js';
-import { compareBytes } from '../keys.js';
 import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
 
 /** A key's value, or `null` if it does not exist. */
@@ -191,7 +190,7 @@ async function enqueue(
   if (options.signal?.aborted) throw shared.interrupted('aborted');
 
   const changeBytes = (current: Value): Value => {
-    const next = synchronous(change(current === null ? undefined : losslessTextOf(key, current)));
+    const next = synchronous(change(current === null ? undefined : storedTextOf(key, current)));
     if (next === null) return null;
     if (typeof next !== 'string') throw wrongType('the result of change', 'a string, or null to delete the key', next);
     return bytesOf('value', next);
@@ -246,9 +245,9 @@ export function increment(context: Context, key: Bytes, by: number, options: Upd
 }
 
 /** Decoding replaces invalid bytes, so writing the text back would damage a binary value. */
-function losslessTextOf(key: Bytes, value: Uint8Array): string {
-  const text = textOf(value);
-  if (text.includes('\ufffd') && compareBytes(bytesOf('value', text), value) !== 0) {
+function storedTextOf(key: Bytes, value: Uint8Array): string {
+  const text = losslessTextOf(value);
+  if (text === null) {
     throw new TypeError(`The value of ${nameOf(key)} is not UTF-8. Change it with compareAndSet().`);
   }
   return text;

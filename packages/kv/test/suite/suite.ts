@@ -8,6 +8,7 @@ import { apiTests } from './api.js';
 import { primitiveTests } from './primitives.js';
 import { expiryTests, recipeTests } from './recipes.js';
 import { refusalTests } from './refusals.js';
+import { viewTests } from './views.js';
 
 export interface SuiteOptions {
   /** Opens a new `Kv` on the store. The suite closes it after each test, which must leave the store running. */
@@ -45,6 +46,7 @@ export function kvSuite({ open, openSecond = open, prefix = 'suite/', withExpiry
     recipeTests(fixture);
     primitiveTests(fixture);
     refusalTests(fixture);
+    viewTests(fixture);
     if (withExpiry) expiryTests(fixture);
   });
 }
