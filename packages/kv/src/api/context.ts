@@ -14,6 +14,7 @@ import { KvError } from '../errors.js';
 import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
 import type { PendingWrites } from '../pending-writes.js';
 import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
+import type { Registrar } from '../recipes/registrar.js';
 import type { UpdateQueue } from '../recipes/update.js';
 import type { Telemetry } from './telemetry.js';
 
@@ -52,6 +53,8 @@ export interface Context {
   /** The full names of the jobs that have not been stopped. */
   readonly jobNames: Set<string>;
   readonly jobStarts: StartLimiter;
+  /** The open registrations by their full key, oldest first. A key has several only until the newest is listed. */
+  readonly registrars: Map<string, Set<Registrar>>;
   /** Aborts when `close` is called. Jobs then start no further runs. */
   readonly stopping: AbortSignal;
   /** One signal per job, which aborts and is removed once the job has drained. */

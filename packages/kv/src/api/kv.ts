@@ -79,6 +79,7 @@ export class Kv extends KvNamespace {
       unreadableNames: new Set(),
       jobNames: new Set(),
       jobStarts: new StartLimiter(clock),
+      registrars: new Map(),
       stopping: stopping.signal,
       drains: new Set(),
       closing: closing.signal,

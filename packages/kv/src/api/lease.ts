@@ -155,7 +155,7 @@ interface HeldLock {
 }
 
 /** Bounds the time for which `close` waits for an unreachable store. The lease then expires by itself. */
-const LAST_REVOCATION_MS = 2000;
+export const LAST_REVOCATION_MS = 2000;
 
 /** A renewal starts at this interval even if the previous one has no reply yet, because it may have been lost. */
 const renewalIntervalMs = (ttlSeconds: number): number => Math.min(Math.floor((ttlSeconds * 1000) / 3), 3_600_000);

@@ -2,7 +2,7 @@ import { outOfRange } from '@dsys/codec';
 import type { CallOptions, ReadOptions } from '../backend.js';
 import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
 import type { BackgroundOptions } from '../recipes/background.js';
-import { discover, type Instance, type RegisterOptions, type Registration, register } from '../recipes/discovery.js';
+import { discover, type Instance } from '../recipes/discovery.js';
 import { type Election, electionOf } from '../recipes/election.js';
 import {
   type InspectOptions,
@@ -19,6 +19,7 @@ import { checkPrefix } from '../recipes/layout.js';
 import type { LiveView } from '../recipes/live-view.js';
 import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes/lock.js';
 import { type Mirror, PrefixMirror } from '../recipes/mirror.js';
+import { type RegisterOptions, type Registration, register } from '../recipes/registration.js';
 import { type Semaphore, semaphoreOf } from '../recipes/semaphore.js';
 import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.js';
 import { callOptionsOf, checkNames, flagOf, positiveOf } from './arguments.js';
@@ -454,14 +455,18 @@ export class KvNamespace {
 
   /**
    * Lists an instance of a service for as long as this process runs, under the key `service/id`. If its lease is lost,
-   * it registers again. Resolves once the instance is listed, and waits through outages until then.
+   * it registers again, with the entry's latest value. Resolves once the instance is listed, and waits through outages
+   * until then.
    *
-   * @param id - The instance's ID, without `/`. A newer registration of the same ID replaces an older one.
+   * @param id - The instance's ID, without `/`. A newer registration of the same ID ends an older one of this store. An
+   * older one of another process is listed again once the newer one has ended. A write with a lease or a TTL of its own
+   * counts as such a newer registration.
    * @param value - Data for the instance's clients, such as its address.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
    * const registration = await kv.register('cache', 'c1', '10.0.0.1:11211');
+   * await registration.update('10.0.0.1:11211 draining');
    * await registration.close(); // Before a planned shutdown.
    * ```
    */

@@ -8,6 +8,7 @@ import { apiTests } from './api.js';
 import { primitiveTests } from './primitives.js';
 import { expiryTests, recipeTests } from './recipes.js';
 import { refusalTests } from './refusals.js';
+import { registrationTests } from './registrations.js';
 import { viewTests } from './views.js';
 
 export interface SuiteOptions {
@@ -46,6 +47,7 @@ export function kvSuite({ open, openSecond = open, prefix = 'suite/', withExpiry
     recipeTests(fixture);
     primitiveTests(fixture);
     refusalTests(fixture);
+    registrationTests(fixture);
     viewTests(fixture);
     if (withExpiry) expiryTests(fixture);
   });

@@ -114,6 +114,7 @@ export const rows: Rows = {
   'Election.leader': onElection((election, unknown) => election.leader(unknown)),
   'Election.observe': onElection((election, unknown) => election.observe(unknown)),
   'Leadership.proclaim': onElection(async (election, unknown) => (await election.campaign('')).proclaim('', unknown)),
+  'Registration.update': onMember(async (kv, unknown) => (await kv.register('name', 'id', '')).update('', unknown)),
   'Semaphore.acquire': onMember((kv, unknown) => kv.semaphore('name', 1).acquire(unknown)),
   'Semaphore.tryAcquire': onMember((kv, unknown) => kv.semaphore('name', 1).tryAcquire(unknown)),
   'Semaphore.withPermit': onMember((kv, unknown) => kv.semaphore('name', 1).withPermit(work, unknown)),

@@ -1,0 +1,106 @@
+/** Registrations whose value changes during faults, on virtual time. */
+import { expect, test } from 'vitest';
+import { track, virtualCluster } from '../virtual-cluster.js';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.js';
+
+const QUIET = { ttlSeconds: 2, onError() {} };
+
+test.each(['the instance', 'another member'])(
+  'a value that %s sets during an outage is listed after it',
+  async (who) => {
+    const { cluster, a, b, finish, until, elapse } = await virtualCluster({ timeoutMs: 1_000 });
+    const registration = await finish(a.register('s', 'a', 'serving', QUIET));
+    const view = b.discover('s');
+    await finish(view.ready);
+
+    cluster.partition(a.id);
+    if (who === 'the instance') {
+      await expect(finish(registration.update('draining'))).rejects.toMatchObject({ name: 'OutcomeUnknown' });
+    } else {
+      await finish(b.update('s/a', () => 'draining'));
+    }
+    await until(() => view.current.length === 0);
+    await elapse(2_000);
+    cluster.heal();
+    await until(() => view.current.length === 1);
+    expect(view.current[0]!.text()).toBe('draining');
+  },
+);
+
+test('an entry that a put has detached expires after its instance has crashed', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const { kv, crash, logged } = instance();
+  await finish(kv.register('s', 'a', 'serving', QUIET));
+  await finish(store.put('s/a', 'draining'));
+  await elapse(100);
+  expect([logged('warn'), logged('error')]).toEqual([[], []]);
+  await crash();
+  await elapse(3_000);
+  expect(await finish(store.get('s/a'))).toBeNull();
+});
+
+test.each([failAfter(UNKNOWN), failBefore(UNKNOWN), failBefore(FULL)])(
+  'a failed update is repeated (%#)',
+  async (fault) => {
+    const { store, instance, finish } = await virtualInstances();
+    const { kv, inject } = instance();
+    const registration = await finish(kv.register('s', 'a', 'serving', QUIET));
+    inject(puts('draining'), fault);
+    await finish(registration.update('draining'));
+    expect(await finish(store.getText('s/a'))).toBe('draining');
+  },
+);
+
+test('attaching an entry again does not revert a write that comes just before it', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const { kv, inject } = instance();
+  await finish(kv.register('s', 'a', 'serving', QUIET));
+  inject(puts('draining'), (send) => store.put('s/a', 'stopping').then(send));
+  await finish(store.put('s/a', 'draining'));
+  await elapse(100);
+  const entry = await finish(store.get('s/a'));
+  expect([entry?.text(), entry?.lease === 0n]).toEqual(['stopping', false]);
+});
+
+test('an update waits while another process has the ID, and does not overwrite its entry', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const older = await finish(instance().kv.register('s', 'a', 'old', QUIET));
+  const newer = await finish(store.register('s', 'a', 'new', QUIET));
+  const updated = older.update('updated');
+  const outcome = track(updated);
+  await elapse(500);
+  expect([outcome.isSettled, await finish(store.getText('s/a'))]).toEqual([false, 'new']);
+  await finish(newer.close().then(() => updated));
+  expect(await finish(store.getText('s/a'))).toBe('updated');
+});
+
+test('a second registration ends the first only if it succeeds, and that is no error', async () => {
+  const { store, instance, finish, elapse, sleep } = await virtualInstances();
+  const { kv, inject, logged } = instance();
+  const first = await finish(kv.register('s', 'a', 'first'));
+  inject(puts('refused'), failBefore(FULL));
+  await expect(finish(kv.register('s', 'a', 'refused'))).rejects.toBe(FULL);
+  await finish(first.update('updated'));
+
+  inject(puts('second'), (send) => send().finally(() => sleep(200)));
+  const second = await finish(kv.register('s', 'a', 'second'));
+  await finish(second.close());
+  await elapse(500);
+  expect([await finish(store.get('s/a')), logged('warn'), logged('error')]).toEqual([null, [], []]);
+});
+
+test('the removal of a detached entry is repeated after a failure, and spares a later key', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const { kv, inject } = instance('a', { watch: failBefore(UNKNOWN) });
+  const isRemoval = (request) => request.success?.[0]?.type === 'delete';
+
+  const detached = await finish(kv.register('s', 'a', '', QUIET));
+  inject(isRemoval, failBefore(UNKNOWN));
+  await finish(store.put('s/a', 'draining').then(detached.close));
+
+  const followed = await finish(kv.register('s', 'b', '', QUIET));
+  await elapse(100);
+  inject(isRemoval, (send) => store.put('s/b', 'offline').then(send));
+  await finish(followed.close());
+  expect((await finish(store.list({ prefix: 's/' }))).entries).toMatchObject([{ key: 's/b' }]);
+});
