@@ -43,6 +43,7 @@ export {
   type MemberInfo,
   NotApplied,
   OutcomeUnknown,
+  original,
   type Release,
   type ReleaseStatus,
   type Service,

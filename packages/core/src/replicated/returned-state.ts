@@ -8,6 +8,7 @@ import { isObject } from '../values/cbor/format.js';
 import { contentsOf, hasContents } from '../values/contents.js';
 import { firstDifference } from '../values/difference.js';
 import { type Handler, type Handlers, mapFunctions } from './definition.js';
+import { draftOf, storedOf } from './transactions/draft.js';
 
 export const RETURNED_STATE = 'returned-state';
 
@@ -50,7 +51,7 @@ export function warningOfReturnedState(handlers: Handlers, log: Warn, isSharded 
     return function (state, ...args) {
       if (inspected === MAX_INSPECTED_CALLS || warned.has(name)) return handler.call(this, state, ...args);
 
-      const states = (isSharded ? state : [state]) as object[];
+      const states = (isSharded ? state : [storedOf(state)]) as object[];
       let before: unknown[] | null = null;
       if (isSuspect) {
         before = contentsOf(states, MAX_LISTED_STATE);
@@ -62,7 +63,7 @@ export function warningOfReturnedState(handlers: Handlers, log: Warn, isSharded 
       calls++;
       isSuspect = false;
       const result = handler.call(this, state, ...args);
-      if (before !== null && !hasContents(states, before)) {
+      if (draftOf(state)?.scope.hasWritten || (before !== null && !hasContents(states, before))) {
         inspected = MAX_INSPECTED_CALLS; // The command works in place, so its result may be the previous state.
         return result;
       }

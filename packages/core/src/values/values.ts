@@ -38,6 +38,14 @@ export function encodeValue(
   return written({ value, name, isState, format, maxBytes }).take();
 }
 
+/** Like {@link encodeValue}, but it also rejects every part that decoding would not restore exactly. */
+export const encodeLosslessly = (value: unknown, name: string): Uint8Array =>
+  written({ value, name, isState: true, refusesLosses: true }).take();
+
+/** Like {@link encodeValueView}, for the result of a function. It serializes `resolve(part)` in place of each part. */
+export const encodeResultView = (result: unknown, format: ValueFormat, resolve?: Source['resolve']): Uint8Array =>
+  written({ value: resolve ? resolve(result) : result, name: 'result', isState: false, format, resolve }).takeView();
+
 /** Like {@link encodeValue}, but it saves a copy. The bytes are valid only until the next value is serialized. */
 export const encodeValueView = (value: unknown, name: string, format?: ValueFormat, maxBytes?: number): Uint8Array =>
   written({ value, name, isState: false, format, maxBytes }).takeView();

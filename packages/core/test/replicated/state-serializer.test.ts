@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { ManualClock } from '../../src/driver/time/manual-clock.js';
 import { TimeSlicer } from '../../src/driver/time/yield.js';
@@ -36,7 +35,6 @@ function sliced() {
     slicer: () => new TimeSlicer(clock, undefined),
     onProgress: () => count.slices++,
     isUnverified: () => false,
-    log: () => undefined,
   });
   return { owner, serializer, count, digest: digestOfValue(owner.state) };
 }
@@ -131,69 +129,4 @@ test.each([
   [1e6, 3_600_000],
 ])('a check of %i ms is repeated after %i ms', (costMs, intervalMs) => {
   expect(defaultCheckIntervalMs(costMs)).toBe(intervalMs);
-});
-
-describe('a property of a Map or Set', () => {
-  function watched(state: unknown) {
-    const serializer = new StateSerializer({ state });
-    const logs: string[] = [];
-    const clock = new ManualClock();
-    serializer.attach({
-      clock,
-      slicer: () => new TimeSlicer(clock, undefined),
-      onProgress: () => undefined,
-      isUnverified: () => false,
-      log: (level, message, { code }) => logs.push(`${level} ${code}: ${message}`),
-    });
-    return { serializer, logs };
-  }
-
-  async function snapshotOf(serializer: StateSerializer): Promise<Uint8Array[]> {
-    const chunks: Uint8Array[] = [];
-    for await (const chunk of serializer.snapshot()) chunks.push(chunk);
-    return chunks;
-  }
-
-  const hall = (properties: object) => ({
-    rows: [Object.assign(new Map([['B2', 'Bob']]), properties)],
-    guests: Object.assign(new Set(['Bob']), properties),
-  });
-
-  test.each<[string, (serializer: StateSerializer) => Promise<unknown>]>([
-    ['a snapshot', snapshotOf],
-    ['a checksum at format level 5', (serializer) => serializer.checksums(5)],
-    ['a checksum at format level 6', (serializer) => serializer.checksums(6)],
-  ])('is reported once, and does not change %s', async (_, read) => {
-    const { serializer, logs } = watched(hall({ A1: 'Ada' }));
-    const expected = await read(watched(hall({})).serializer);
-    expect([await read(serializer), await read(serializer)]).toEqual([expected, expected]);
-    expect(logs).toEqual([
-      expect.stringMatching(/^warn lost-property: The Map state.rows\[0\] has the property "A1".*set\(key, value\)/),
-    ]);
-  });
-
-  test('is reported if it appears in a Set after the first snapshot', async () => {
-    const guests = new Set<string>();
-    const { serializer, logs } = watched(guests);
-    await snapshotOf(serializer);
-    expect(logs).toEqual([]);
-
-    Object.assign(guests, { ['x'.repeat(1_000)]: true });
-    await snapshotOf(serializer);
-    expect(logs).toEqual([expect.stringMatching(/The Set state has the property "x{100}…x{100}".*add\(value\)/)]);
-  });
-
-  test('is not reported if a polyfill has added it to the prototype', async () => {
-    const seats = runInNewContext('Map.prototype.getOrInsert = () => undefined; new Map()');
-    const { serializer, logs } = watched(seats);
-    await snapshotOf(serializer);
-    expect(logs).toEqual([]);
-  });
-
-  test('is not reported if it is a symbol or not enumerable', async () => {
-    const seats = Object.defineProperty(Object.assign(new Map(), { [Symbol('tag')]: 1 }), 'cache', { value: 1 });
-    const { serializer, logs } = watched(seats);
-    await snapshotOf(serializer);
-    expect(logs).toEqual([]);
-  });
 });

@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { CommandFailed, joinMetrics, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
+export { CommandFailed, joinMetrics, NotApplied, OutcomeUnknown, original, StartupFailed } from '@dsys/core/service';
 export { defineService } from '../service/replicated/definition.js';
 export type { Accept, PbftContext, PbftDefinition, PbftFunctions } from '../service/replicated/types.js';
 export type { ClusterFile } from '../service/tcp/cluster-file.js';

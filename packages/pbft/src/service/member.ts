@@ -18,6 +18,7 @@ import {
   type CredentialMonitor,
   Emitter,
   hasLog,
+  largeScanLog,
   MetricSet,
   type PoisonDetector,
   TimeSlicer,
@@ -84,6 +85,7 @@ export async function startMember(settings: MemberSettings, environment: MemberE
     clusterName: cluster.name,
   });
   executor.runner.onError = errorLog(id, log, clock);
+  executor.runner.onLargeScan = largeScanLog(id, log);
   executor.runner.tracker = environment.poison;
 
   environment.exposeState?.(() => executor.runner.state);
@@ -93,7 +95,6 @@ export async function startMember(settings: MemberSettings, environment: MemberE
     slicer: () => new TimeSlicer(clock, undefined),
     onProgress: () => undefined,
     isUnverified: () => false,
-    log,
   });
 
   const verifier = file && new ReplayVerifier(executor, { id, file, clock, log });

@@ -12,6 +12,7 @@ import {
   type Handler,
   type Handlers,
   mapFunctions,
+  repeatCommand,
   StrictChecks,
 } from '@dsys/core/service/internal';
 import { UPGRADE_VERSION } from '../codec/limits.js';
@@ -81,6 +82,6 @@ function runOnCopy(handlers: Handlers, { handler, context, state, args }: Invoca
   const contextCopy: CommandContext = Object.assign(Object.create(Object.getPrototypeOf(context)), context);
   let emptyField = null as string | null;
   for (const field of EMPTY_FIELDS) Object.defineProperty(contextCopy, field, { get: () => void (emptyField = field) });
-  const result = runner.resultOf(() => handler.call(contextCopy, stateCopy, ...argsCopy), false);
+  const result = repeatCommand(() => runner.resultOf(() => handler.call(contextCopy, stateCopy, ...argsCopy), false));
   return { result: signedFormOf(result, version), state: runner.resultOf(() => stateCopy, false), emptyField };
 }

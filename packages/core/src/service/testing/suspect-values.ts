@@ -5,9 +5,8 @@ import { partsOf, shortened } from '../../values/difference.js';
 
 const NOT_A_NUMBER =
   'is NaN. Check the arguments. If a release has added this field, give it to the existing records in a migration.';
-const NOT_STORED = 'which a snapshot does not preserve. Use plain data, and Map.set() for entries with keys.';
 
-/** Describes the first NaN, or the first property that a restart would lose. Returns null if there is none. */
+/** Describes the first NaN. Returns null if there is none. */
 export function firstSuspectValue(state: unknown): string | null {
   const seen = new Set<object>();
   const queue: [path: string, value: unknown][] = [['state', state]];
@@ -15,22 +14,9 @@ export function firstSuspectValue(state: unknown): string | null {
     if (Number.isNaN(value)) return `${shortened(path)} ${NOT_A_NUMBER}`;
     if (!isObject(value) || seen.has(value) || !isContainer(value)) continue;
     seen.add(value);
-    const lost = lostPropertyOf(value);
-    if (lost !== null) return `${shortened(path)} has ${lost}, ${NOT_STORED}`;
     for (const [step, part] of partsOf(value)) queue.push([path + step, part]);
   }
   return null;
 }
 
 const isContainer = (value: object): boolean => ['Object', 'Array', 'Map', 'Set'].includes(builtInClassOf(value) ?? '');
-
-function lostPropertyOf(container: object): string | null {
-  if (Object.getOwnPropertySymbols(container).length > 0) return 'a symbol key';
-  const keys = Object.keys(container);
-  if (builtInClassOf(container) === 'Object') {
-    const getter = keys.find((key) => Object.getOwnPropertyDescriptor(container, key)!.get !== undefined);
-    return getter === undefined ? null : `the getter "${getter}"`;
-  }
-  const extra = keys[Array.isArray(container) ? container.length : 0];
-  return extra === undefined ? null : `the extra property "${extra}"`;
-}

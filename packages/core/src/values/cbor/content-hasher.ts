@@ -12,7 +12,7 @@ import { sha256Hex } from '../../snapshots/digest.js';
 import { Encoder } from './encoder.js';
 import { BYTES_PER_STEP, isObject, MAJOR } from './format.js';
 import { ObjectMap } from './object-map.js';
-import type { Kind, Source } from './walker.js';
+import type { Source } from './walker.js';
 import { CborWriter } from './writer.js';
 
 /**
@@ -71,12 +71,6 @@ export class ContentHasher extends Encoder {
     } else {
       super.visit(value);
     }
-  }
-
-  /** Unlike an encoding, this hash has no scanner pass that could report the collections. */
-  protected override enter(container: object, kind: Kind): number {
-    this.reportCollection(container, kind);
-    return super.enter(container, kind);
   }
 
   protected override leave(): void {

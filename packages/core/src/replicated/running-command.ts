@@ -1,0 +1,88 @@
+/**
+ * Keeps a command from depending on its process in the commonest ways. While it runs, `Date` reads the call's time,
+ * `Math.random` gives the same numbers on all members, and a call to a service fails it.
+ *
+ * A command is synchronous, so no other code sees the replaced globals.
+ */
+import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
+
+/** The replicated facts of one call. */
+export interface CallFacts {
+  readonly index: number;
+  /** On PBFT, reading it throws. */
+  readonly now: number;
+  readonly clusterId: string;
+}
+
+interface RunningCommand {
+  readonly facts: CallFacts;
+  /** It is separate from `this.random()`, which a logger must not advance, because it may draw on one member only. */
+  generator: Random | null;
+  /** It fails the command even if that catches it, as an async function does. */
+  refusal: Error | null;
+}
+
+/** This text becomes a result, so it must not change within a format level. */
+const NESTED_CALL =
+  'A command cannot make a call, because every member would make it, also in a replay. Call the function of the other command directly, or make the call after this one has returned.';
+
+let running: RunningCommand | null = null;
+let dates: { readonly real: DateConstructor; readonly replicated: DateConstructor } | null = null;
+
+export const isCommandRunning = (): boolean => running !== null;
+
+/** Runs a second attempt at the current command, if there is one, with the same time and random numbers. */
+export const repeatCommand = <T>(attempt: () => T): T =>
+  running === null ? attempt() : runAsCommand(running.facts, attempt);
+
+/** Call it before sending a command. */
+export function refuseInsideCommand(): void {
+  if (running === null) return;
+  running.refusal ??= new Error(NESTED_CALL);
+  throw running.refusal;
+}
+
+export function runAsCommand<T>(facts: CallFacts, command: () => T): T {
+  const outer = running;
+  const current: RunningCommand = { facts, generator: null, refusal: null };
+  const [outerDate, outerRandom, outerConstructor] = [Date, Math.random, Date.prototype.constructor];
+  const date = replicatedDateOf(outerDate);
+
+  Math.random = replicatedRandom;
+  globalThis.Date = date;
+  date.prototype.constructor = date; // So that `value.constructor === Date` stays true.
+  running = current;
+  try {
+    const result = command();
+    if (current.refusal !== null) throw current.refusal;
+    return result;
+  } finally {
+    date.prototype.constructor = outerConstructor;
+    globalThis.Date = outerDate;
+    Math.random = outerRandom;
+    running = outer;
+  }
+}
+
+/** A module that a command loads may keep this function, and call it later. */
+function replicatedRandom(): number {
+  if (running === null) return Math.random();
+  const { index, clusterId } = running.facts;
+  running.generator ??= split(split(seededRandom(index), clusterId), 'Math.random');
+  return unit(running.generator);
+}
+
+/** Fake timers replace `Date`, so the current one is wrapped. */
+function replicatedDateOf(real: DateConstructor): DateConstructor {
+  if (dates?.real === real || dates?.replicated === real) return dates.replicated;
+
+  const now = (): number => running?.facts.now ?? real.now();
+  const replicated = new Proxy(real, {
+    get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
+    apply: () => String(new real(now())),
+    construct: (target, args, subclass) =>
+      Reflect.construct(target, args.length === 0 ? [now()] : args, subclass === replicated ? target : subclass),
+  }) as DateConstructor;
+  dates = { real, replicated };
+  return replicated;
+}

@@ -1,0 +1,111 @@
+/**
+ * The values that a function inserts into the state.
+ *
+ * The state gets a copy of each new object. So it never shares one with a constant of the program, and none is frozen,
+ * exactly as after a restart. The function may still change the object that it has inserted, so the copy is an empty
+ * container at first, and is filled at the commit. That stops at views, so it costs the size of the new part.
+ */
+import { isObject } from '../../values/cbor/format.js';
+import { type Loss, lossIn, unsupportedValue } from '../../values/losses.js';
+import { type RegisteredTypes, typeOf } from '../../values/value-format.js';
+import { draftOf, type PlainKind, plainKindOf, type Scope, setField } from './draft.js';
+
+/** The parts of the state that a snapshot would lose, as they are stored. */
+export type Losses = Map<unknown, Loss>;
+
+export class Insertions {
+  /** What the state holds for each inserted value. */
+  private readonly stored = new Map<unknown, unknown>();
+  private readonly keepsObjects: boolean;
+
+  /** @param keepsObjects - Whether the objects may be parts of the state already. A copy would then end their sharing. */
+  constructor(keepsObjects: boolean) {
+    this.keepsObjects = keepsObjects;
+  }
+
+  /** Returns what the state holds for a value, or undefined if it was not inserted. */
+  find(value: unknown): unknown {
+    return this.stored.get(value);
+  }
+
+  /** Returns what the state must hold for a new object, function or symbol. */
+  add(value: unknown): unknown {
+    const kind = isObject(value) ? plainKindOf(value) : null;
+    const isKept = kind === null || (this.keepsObjects && Object.isExtensible(value) && draftOf(value) === undefined);
+    const stored = isKept ? value : emptyCopyOf(value as object, kind);
+    this.stored.set(value, stored);
+    return stored;
+  }
+
+  /** Fills the copies, and returns the losses or null. `scope.store` adds the children, which this loop then visits. */
+  fill(scope: Scope, types: RegisteredTypes): Losses | null {
+    let losses: Losses | null = null;
+    for (const [value, stored] of this.stored) {
+      const kind = isObject(value) ? plainKindOf(value) : null;
+      const loss = kind === null ? lossOfOther(value, types) : lossIn(value as object, kind);
+      if (loss !== null) {
+        losses ??= new Map();
+        losses.set(stored, loss);
+      } else if (kind !== null) {
+        fillCopy(stored as object, value as object, kind, scope);
+      }
+    }
+    return losses;
+  }
+}
+
+const lossOfOther = (value: unknown, types: RegisteredTypes): Loss | null =>
+  isObject(value) && typeOf(types, value) !== undefined ? null : unsupportedValue(value);
+
+function emptyCopyOf(object: object, kind: PlainKind): object {
+  switch (kind) {
+    case 'Object':
+      return {};
+    case 'dictionary':
+      return Object.create(null);
+    case 'Array':
+      return [];
+    case 'Map':
+      return new Map();
+    case 'Set':
+      return new Set();
+    case 'Date':
+      return new Date(0);
+    case 'Uint8Array':
+      return new Uint8Array((object as Uint8Array).length);
+  }
+}
+
+/** The copy can be the object itself, whose views are then replaced. */
+function fillCopy(copy: object, object: object, kind: PlainKind, scope: Scope): void {
+  switch (kind) {
+    case 'Object':
+    case 'dictionary':
+      for (const key of Object.keys(object)) setField(copy, key, scope.store((object as Record<string, unknown>)[key]));
+      break;
+    case 'Array': {
+      const [target, items] = [copy as unknown[], object as unknown[]];
+      target.length = items.length; // Growing it item by item would reserve more memory.
+      for (let i = 0; i < items.length; i++) target[i] = scope.store(items[i]);
+      break;
+    }
+    case 'Map': {
+      const [target, entries] = [copy as Map<unknown, unknown>, [...(object as Map<unknown, unknown>)]];
+      target.clear();
+      for (const [key, value] of entries) target.set(scope.store(key), scope.store(value));
+      break;
+    }
+    case 'Set': {
+      const [target, items] = [copy as Set<unknown>, [...(object as Set<unknown>)]];
+      target.clear();
+      for (const item of items) target.add(scope.store(item));
+      break;
+    }
+    case 'Date':
+      (copy as Date).setTime((object as Date).getTime());
+      break;
+    case 'Uint8Array':
+      (copy as Uint8Array).set(object as Uint8Array);
+      break;
+  }
+}

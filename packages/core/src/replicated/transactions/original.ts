@@ -1,0 +1,35 @@
+import { draftOf } from './draft.js';
+
+/**
+ * Returns a part of the state itself, so that a command can scan it at full speed. A command otherwise reads each object
+ * through a view that can undo its changes, which makes a scan about 20 times slower.
+ *
+ * **Only read the result, and do so before you change that part.** A change to it is not undone if the command fails. To
+ * change a record that the scan has found, look it up in the state again.
+ *
+ * @param part - The state, or a part of it. Any other value is returned as it is.
+ * @throws TypeError if the command has already changed the state, because the result might not show that change.
+ * @example
+ * ```ts
+ * import { defineService, original } from '@dsys/raft/service';
+ *
+ * const service = defineService({
+ *   state: new Map<string, { until: number }>(),
+ *   commands: {
+ *     expire(sessions) {
+ *       for (const [id, { until }] of original(sessions)) if (until <= this.now) sessions.delete(id);
+ *     },
+ *   },
+ * });
+ * ```
+ */
+export function original<T>(part: T): T {
+  const draft = draftOf(part);
+  if (draft === undefined) return part;
+  if (draft.scope.isOpen && draft.scope.hasWritten) {
+    throw new TypeError('original() was called after a change to the state. Call it before the first change.');
+  }
+
+  draft.scope.expose();
+  return draft.stored as T;
+}

@@ -1,0 +1,48 @@
+/** The traps that the drafts of objects and arrays share. Each draft is the handler of its view. */
+import { CHANGED_PROTOTYPE, FROZEN, specialProperty } from '../../values/losses.js';
+import { INSPECT, type Scope } from './draft.js';
+
+// The targets of all views. With the stored container as its target, a proxy would have to return the children of a frozen
+// one themselves. `console.log` also bypasses the traps, but calls the target's `INSPECT` function on the view.
+export const OBJECT_TARGET: object = { [INSPECT]: copyOf };
+export const ARRAY_TARGET: unknown[] = /* @__PURE__ */ Object.assign([], { [INSPECT]: copyOf });
+
+function copyOf(this: object): object {
+  return Array.isArray(this) ? this.slice() : { ...this };
+}
+
+export abstract class ProxyDraft<T extends object> {
+  // The subclasses assign these, because a constructor here would slow down a scan.
+  declare readonly stored: T;
+  declare readonly scope: Scope;
+
+  abstract set(target: object, key: string | symbol, value: unknown): boolean;
+  abstract getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined;
+
+  /** Only a definition that has the effect of an assignment is allowed. */
+  defineProperty(target: object, key: string | symbol, descriptor: PropertyDescriptor): boolean {
+    const merged = { ...this.getOwnPropertyDescriptor(target, key), ...descriptor };
+    const isAssignment = merged.writable && merged.enumerable && merged.configurable && !merged.get && !merged.set;
+    if (!isAssignment) throw this.scope.refusal(this.stored, specialProperty(key));
+
+    const isSealed = Object.getOwnPropertyDescriptor(this.stored, key)?.configurable === false;
+    return !(isSealed && descriptor.configurable) && this.define(target, key, merged.value);
+  }
+
+  getPrototypeOf(): object | null {
+    return Object.getPrototypeOf(this.stored);
+  }
+
+  setPrototypeOf(): never {
+    throw this.scope.refusal(this.stored, CHANGED_PROTOTYPE);
+  }
+
+  preventExtensions(): never {
+    throw this.scope.refusal(this.stored, FROZEN);
+  }
+
+  /** Like `set`, but it ignores the setter of `__proto__`. */
+  protected define(target: object, key: string | symbol, value: unknown): boolean {
+    return this.set(target, key, value);
+  }
+}

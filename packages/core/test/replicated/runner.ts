@@ -1,0 +1,22 @@
+/** A runner of transactions without a log. */
+import { CommandRunner } from '../../src/replicated/command-runner.js';
+import { handlersOf } from '../../src/replicated/definition.js';
+import { decodeCallResult } from '../../src/replicated/log-format.js';
+import { encodeValue } from '../../src/values/values.js';
+
+export const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
+
+export function runnerOf(state: object, types?: object): CommandRunner {
+  const runner = new CommandRunner(handlersOf({ types, state: {}, commands: { unused: () => 0 } }), 2 ** 24);
+  runner.state = state;
+  runner.isTransactional = true;
+  return runner;
+}
+
+export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+
+export const bytesOf = ({ state, format }: CommandRunner): string => hex(encodeValue(state, 'state', true, format));
+
+/** Returns the result of a command, or throws `CommandFailed`. */
+export const call = (runner: CommandRunner, command: (state: any) => unknown, facts = FACTS): any =>
+  decodeCallResult('command', runner.execute('command', facts, command), runner.format.types);

@@ -1,0 +1,341 @@
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { runInNewContext } from 'node:vm';
+import { describe, expect, test } from 'vitest';
+import { refuseInsideCommand } from '../../src/replicated/running-command.js';
+import { draftOf } from '../../src/replicated/transactions/draft.js';
+import { original } from '../../src/replicated/transactions/original.js';
+import { contentsOf } from '../../src/values/contents.js';
+import { encodeLosslessly, encodeValue } from '../../src/values/values.js';
+import { bytesOf, call, FACTS, runnerOf } from './runner.js';
+
+const PLAIN = 'Use JSON values, Map, Set, Date, bigint or Uint8Array.';
+const SPECIAL = 'is a getter, a setter, hidden or read-only. Assign the value itself, or compute it in a query.';
+const HOLE = 'it is an array with a hole. Remove items with splice(), and use a Map if the indexes have gaps.';
+const ARRAY_REMEDY = 'Use a Map for values with keys. To store only the items of an array, copy it with [...array].';
+const SYMBOL = 'it has a symbol key. Use a string as the key.';
+const PROTOTYPE = 'its prototype was changed. If a key can be "__proto__", use a Map.';
+
+const shop = () => ({
+  users: new Map<unknown, any>([['ada', { tags: ['a'], roles: new Set(), since: new Date(5) }]]),
+  list: [{ n: 1 }, { n: 2 }],
+});
+
+function refuse(): never {
+  throw new Error('refused');
+}
+
+// These texts are replicated results, so they must not change within a format level.
+const LOSSES: [title: string, command: (state: any) => unknown, path: string, because: string][] = [
+  [
+    'a property of a Map',
+    (s) => (s.users.bob = 1),
+    'state.users',
+    'it is a Map with the property "bob". Use map.set(key, value) instead of map[key] = value.',
+  ],
+  [
+    'a property of a new Map',
+    (s) => (s.x = [Object.assign(new Map(), { a: 1 })]),
+    'state.x[0]',
+    'it is a Map with the property "a". Use map.set(key, value) instead of map[key] = value.',
+  ],
+  [
+    'a property of a Set',
+    (s) => (s.users.get('ada').roles.admin = true),
+    'state.users.ada.roles',
+    'it is a Set with the property "admin". Use set.add(value) instead of assigning a property.',
+  ],
+  [
+    'a property of a Date',
+    (s) => (s.users.get('ada').since.zone = 'UTC'),
+    'state.users.ada.since',
+    'it is a Date with the property "zone". Store the value next to the Date.',
+  ],
+  [
+    'a property of an array',
+    (s) => (s.list.ada = 1),
+    'state.list',
+    `it is an array with the property "ada". ${ARRAY_REMEDY}`,
+  ],
+  ['a negative index', (s) => (s.list[-1] = 1), 'state.list', `it is an array with the property "-1". ${ARRAY_REMEDY}`],
+  [
+    'an index beyond the largest',
+    (s) => (s.list[2 ** 32 - 1] = 1),
+    'state.list',
+    `it is an array with the property "4294967295". ${ARRAY_REMEDY}`,
+  ],
+  [
+    'the result of match',
+    (s) => (s.x = 'a'.match(/a/)),
+    'state.x',
+    `it is an array with the property "index". ${ARRAY_REMEDY}`,
+  ],
+  ['a deleted item', (s) => delete s.list[0], 'state.list', HOLE],
+  ['an index after the end', (s) => (s.list[1e9] = 1), 'state.list', HOLE],
+  ['a larger length', (s) => (s.list.length = 3), 'state.list', HOLE],
+  ['a new sparse array', (s) => s.list.push(new Array(2)), 'state.list[2]', HOLE],
+  ['a symbol key', (s) => (s.list[1][Symbol.for('a')] = 1), 'state.list[1]', SYMBOL],
+  ['a symbol key of an array', (s) => (s.list[Symbol.for('a')] = 1), 'state.list', SYMBOL],
+  ['a symbol key of a new object', (s) => s.users.set(5, { [Symbol.for('a')]: 1 }), 'state.users[5]', SYMBOL],
+  [
+    'a getter of a new object',
+    (s) =>
+      (s.x = {
+        get total() {
+          return 1;
+        },
+      }),
+    'state.x',
+    `its property "total" ${SPECIAL}`,
+  ],
+  [
+    'a hidden property',
+    (s) => (s.x = Object.defineProperty({}, 'a', { value: 1 })),
+    'state.x',
+    `its property "a" ${SPECIAL}`,
+  ],
+  [
+    'a getter of a stored object',
+    (s) => Object.defineProperty(s.list[0], 'n', { get: () => 1 }),
+    'state.list[0]',
+    `its property "n" ${SPECIAL}`,
+  ],
+  ['a read-only property', (s) => Object.defineProperty(s, 'x', { value: 1 }), 'state', `its property "x" ${SPECIAL}`],
+  ['a prototype', (s) => Reflect.set(s.list[0], '__proto__', {}), 'state.list[0]', PROTOTYPE],
+  ['a prototype of an array', (s) => Reflect.set(s.list, '__proto__', {}), 'state.list', PROTOTYPE],
+  [
+    'a frozen stored object',
+    (s) => Object.freeze(s.list),
+    'state.list',
+    'it was frozen or sealed. Freeze a copy instead.',
+  ],
+  ['a function', (s) => s.users.get('ada').tags.push(() => 1), 'state.users.ada.tags[1]', `it is a function. ${PLAIN}`],
+  [
+    'a symbol',
+    (s) => s.users.get('ada').roles.add(Symbol()),
+    'state.users.ada.roles.(item)',
+    `it is a symbol. ${PLAIN}`,
+  ],
+  [
+    'a class as a key',
+    (s) => s.users.set(/a/, 1),
+    'state.users.(key)',
+    `it is an instance of RegExp. ${PLAIN} A class must be in the definition's types, on all members.`,
+  ],
+  [
+    'a Buffer',
+    (s) => (s.users.get('ada').hash = Buffer.of(1)),
+    'state.users.ada.hash',
+    'it is a Buffer, which would be restored as a plain Uint8Array. Store new Uint8Array(buffer), and use Buffer.from(bytes) wherever you read it.',
+  ],
+];
+
+describe('a value that a snapshot would lose', () => {
+  test.each(LOSSES)('fails the command, with its path and the remedy: %s', (_, command, path, because) => {
+    const runner = runnerOf(shop());
+    const before = bytesOf(runner);
+    const failing = (state: any) => void [(state.count = 1), command(state)];
+
+    expect(() => call(runner, failing)).toThrow(
+      new RegExp(`^command failed: ${escaped(`${path} cannot be stored, because ${because}`)}$`),
+    );
+    expect(bytesOf(runner)).toBe(before);
+    expect(() => encodeLosslessly(runner.state, 'state')).not.toThrow();
+    expect(call(runner, (state) => Object.keys(state.users))).toEqual([]);
+  });
+
+  test('is not found in a Map of another realm, whose prototype has a polyfill', () => {
+    const runner = runnerOf({});
+    const seats = runInNewContext('Map.prototype.polyfill = () => undefined; new Map([[1, [2]]])');
+    call(runner, (state) => void (state.seats = seats));
+    expect(runner.state).toEqual({ seats: new Map([[1, [2]]]) });
+  });
+
+  test('is allowed until the command ends', () => {
+    const runner = runnerOf(shop());
+    call(runner, (state) => {
+      state.hash = Buffer.of(1);
+      state.hash = new Uint8Array(state.hash);
+      state.list[0].cache = () => 1;
+      state.list.shift();
+      state.users.get('ada').cache = () => 1;
+      state.users.delete('ada');
+    });
+    expect(runner.state).toEqual({ users: new Map(), list: [{ n: 2 }], hash: Uint8Array.of(1) });
+  });
+
+  test('is found in a record that remains reachable only through objects that the command has not read', () => {
+    const record = {};
+    const runner = runnerOf({ queue: [record], archive: { all: [record] } });
+    expect(() => call(runner, (state) => void (state.queue.pop().a = refuse))).toThrow('state.archive.all[0].a cannot');
+  });
+});
+
+const escaped = (text: string) => text.replace(/[^\w ]/g, '\\$&');
+
+describe('an inserted object', () => {
+  test('is copied, so a later command changes neither a constant nor its other uses', () => {
+    const EMPTY = Object.freeze({ tags: [], bytes: new Uint8Array(1), since: new Date(0) });
+    const runner = runnerOf({});
+    call(runner, (state) => void (state.a = EMPTY));
+    call(runner, (state) => void (state.b = EMPTY));
+    call(runner, ({ a }) => [a.tags.push(1), a.bytes[0]++, a.since.setTime(1), (a.n = 1)]);
+
+    const empty = { tags: [], bytes: new Uint8Array(1), since: new Date(0) };
+    expect(EMPTY).toEqual(empty);
+    expect(runner.state).toEqual({ a: { tags: [1], bytes: Uint8Array.of(1), since: new Date(1), n: 1 }, b: empty });
+  });
+
+  test('keeps "__proto__" as an ordinary key', () => {
+    const runner = runnerOf({ a: JSON.parse('{"__proto__":{"n":1}}'), c: {} });
+    call(runner, (state) => {
+      state.b = JSON.parse('{"__proto__":{"n":2}}');
+      Reflect.get(state.a, '__proto__').n++;
+      Reflect.set(state.c, '__proto__', 'ignored');
+      Object.defineProperty(state.c, '__proto__', { value: 3, writable: true, enumerable: true, configurable: true });
+    });
+    expect(() => call(runner, (state) => [Reflect.get(state.a, '__proto__').n++, refuse()])).toThrow('refused');
+    expect(JSON.stringify(runner.state)).toBe(
+      '{"a":{"__proto__":{"n":2}},"c":{"__proto__":3},"b":{"__proto__":{"n":2}}}',
+    );
+  });
+
+  test('can be a list that is linked 30,000 deep', () => {
+    const runner = runnerOf({});
+    call(runner, (state) => {
+      for (let i = 0; i < 30_000; i++) state.head = { next: state.head };
+    });
+    expect(contentsOf(runner.state as object, 1e6)).toHaveLength(90_003);
+  });
+});
+
+describe('a view', () => {
+  test('is cloned, compared and printed like the changed object', () => {
+    const change = (state: any) => [state.users.set('bob', 1), delete state.list[0].n, state.list.push(3)];
+    const expected = shop();
+    change(expected);
+
+    const seen = call(runnerOf(shop()), (state) => {
+      change(state);
+      return [
+        structuredClone(state),
+        isDeepStrictEqual(state, expected),
+        inspect(state, { depth: 9, breakLength: 999 }),
+      ];
+    });
+    expect(seen).toEqual([expected, true, inspect(expected, { depth: 9, breakLength: 999 })]);
+  });
+
+  test('of an array undoes a change of more items than a call can take as arguments', () => {
+    const list = Array.from({ length: 200_000 }, (_, i) => i);
+    const runner = runnerOf({ list: [...list] });
+    expect(() => call(runner, (state) => [state.list.splice(1, 150_000), state.list.reverse(), refuse()])).toThrow(
+      'refused',
+    );
+    expect(isDeepStrictEqual(runner.state, { list })).toBe(true);
+  });
+
+  test('that moves into an instance of a registered class behaves like a plain object', () => {
+    class Queue {
+      items: any[] = [];
+      static fromBytes = () => new Queue();
+    }
+    const types = {
+      queue: {
+        is: (value: object) => value instanceof Queue,
+        toBytes: (queue: Queue) => encodeValue(queue.items, 'items'),
+        fromBytes: Queue.fromBytes,
+      },
+    };
+    const commands: ((state: any) => unknown)[] = [
+      (state) => state.queue.items.push(state.jobs.pop(), state.map, state.jobs, delete state.map, delete state.jobs),
+      ({ queue: { items }, owner }) => [items[0].tries++, items[0].log.push(owner), delete items[0].name],
+      ({ queue: { items } }) => [items[1].set(2, 2).delete(1), items[1].size, items[2].push(1), [...items[1]]],
+      ({ queue: { items } }) => items[1].clear(),
+      (state) => (state.done = { job: state.queue.items.shift().tries, rest: state.queue.items.splice(0) }),
+    ];
+    const initial = () => ({
+      queue: new Queue(),
+      jobs: [{ tries: 0, name: 'a', log: [] }],
+      map: new Map([[1, 1]]),
+      owner: {},
+    });
+    const [atomic, plain] = [runnerOf(initial(), types), runnerOf(initial(), types)];
+
+    for (const command of commands) {
+      expect(atomic.execute('command', FACTS, command)).toEqual(plain.resultOf(() => command(plain.state), true));
+      expect(bytesOf(atomic)).toBe(bytesOf(plain));
+    }
+    expect(contentsOf(atomic.state as object, 1e6)!.some(draftOf)).toBe(false);
+  });
+});
+
+describe('original()', () => {
+  test('opens no object, and the records that it returns stay shared when they are stored again', () => {
+    const records = Array.from({ length: 10 }, (_, n) => ({ n }));
+    const runner = runnerOf({ list: records, first: records[0] });
+    const opened: number[] = [];
+    runner.onLargeScan = (_, count) => opened.push(count);
+
+    call(runner, (state) => void (state.list = original(state.list).filter(({ n }: any) => n < 2)));
+    expect(call(runner, (state) => [state.list.length, state.list[0] === state.first])).toEqual([2, true]);
+    expect(opened).toEqual([2, 3]);
+  });
+
+  test('throws after a change, and returns any other value as it is', () => {
+    const runner = runnerOf(shop());
+    expect(() => call(runner, (state) => [state.list.pop(), original(state.users)])).toThrow(
+      'original() was called after a change to the state. Call it before the first change.',
+    );
+    expect([original(5), original(runner.state)]).toEqual([5, shop()]);
+  });
+});
+
+describe('a command', () => {
+  test('reads the time of its call from Date, which is otherwise unchanged', () => {
+    const runner = runnerOf({ since: new Date(5) });
+    class Later extends Date {}
+    const seen = call(runner, ({ since }) => [
+      [
+        Date.now(),
+        new Date().getTime(),
+        Date() === String(new Date(FACTS.now)),
+        new (class extends Date {})().getTime(),
+      ],
+      [new Date(9), Date.UTC(1970), since instanceof Date, since.constructor === Date, new Later(3) instanceof Later],
+    ]);
+    expect(seen).toEqual([
+      [FACTS.now, FACTS.now, true, FACTS.now],
+      [new Date(9), 0, true, true, true],
+    ]);
+  });
+
+  test('gets random numbers that depend only on its index and its cluster', () => {
+    const draw = (facts: typeof FACTS) => call(runnerOf({}), () => [Math.random(), Math.random()], facts);
+    // They can be stored, so they must not change within a format level.
+    expect(draw(FACTS)).toEqual([0.8772490506897193, 0.3771987295030891]);
+    expect(new Set([FACTS, { ...FACTS, index: 8 }, { ...FACTS, clusterId: 'other' }].flatMap(draw)).size).toBe(6);
+  });
+
+  test('restores the globals even if it throws, and what it has kept of them works afterwards', () => {
+    const globals = () => [Date, Date.prototype.constructor, Math.random, structuredClone];
+    const before = globals();
+    let kept: any[] = [];
+    expect(() => call(runnerOf({}), () => [(kept = globals()), refuse()])).toThrow('refused');
+
+    expect(globals()).toEqual(before);
+    expect(kept[0].now()).not.toBe(FACTS.now);
+    expect(kept[2]()).toBeLessThan(1);
+  });
+
+  test('fails if it makes a call, even if it catches the error', () => {
+    const runner = runnerOf({ n: 0 });
+    const command = (state: any) => {
+      state.n++;
+      expect(refuseInsideCommand).toThrow();
+    };
+    expect(() => call(runner, command)).toThrow(
+      'A command cannot make a call, because every member would make it, also in a replay. Call the function of the other command directly, or make the call after this one has returned.',
+    );
+    expect([runner.state, refuseInsideCommand()]).toEqual([{ n: 0 }, undefined]);
+  });
+});
