@@ -95,7 +95,7 @@ test('a number that becomes a Map is named, and keeps its value in the printed m
     [STATE, 'state: { count: new Map() }'],
     [ADD, `[${ADD}, ({ count }, n) => count.set('all', count.get('all') + n).get('all')]`],
   );
-  expect(stderr).toMatch(/lacks the Map state.count.*held back/);
+  expect(stderr).toContain('lacks the Map state.count');
   await expectOutput('6', pasting(stderr), ['CONVERT(state.count)', "new Map([['all', state.count]])"]);
 });
 

@@ -39,11 +39,10 @@ const EDITS = {
   correct: (code: string) => code,
   /** It changes a command in place. */
   edited: (code: string) => code.replace('add(name)', "add(name + '!')"),
-  /** It changes the type of the state without a migration. */
-  held: (code: string) => code.replace('new Set()', '[]').replace(ADD, `[${ADD}, (names, name) => names.push(name)]`),
   'local-time': (code: string) => code.replace(ADD, addWithTime('Date.now()')),
   'cluster-time': (code: string) => code.replace(ADD, `[${addWithTime('Date.now()')}, ${addWithTime('this.now')}]`),
   manual: (code: string) => withManualMigration(code, "'grace'"),
+  /** Its migration fails, because it does not set the new field. */
   'manual-undefined': (code: string) => withManualMigration(code, 'undefined'),
 };
 

@@ -183,11 +183,11 @@ describe.each(Object.entries(PASSED_TRIALS))('%s: after the last trial', (name, 
   }
 
   test("a manual release ends the update in one round, with every member's warnings and the command", async () => {
-    const { stdout } = await update('no warnings\n202', 'field-undefined: host\n202');
+    const { stdout } = await update('no warnings\n202', 'command-omitted: add\n202');
     expect(stdout.split('\n')).toEqual([
       'slept',
       'guests-1: no warnings',
-      'guests-0: field-undefined: host',
+      'guests-0: command-omitted: add',
       expect.stringContaining('awaits activation'),
       expect.stringContaining('dsys raft activate'),
       '',
@@ -363,10 +363,10 @@ async function startUnits(release: Release) {
 
 testWith(
   [CURL, OPENSSL],
-  'an update fails on a held release, and a correction works while members are down',
+  'an update fails on a failed migration, and a correction works while members are down',
   async () => {
     const { site, members, restart, allReady } = await startUnits('correct');
-    await expect(rollUnits(site, 'held', restart)).rejects.toThrow(/is not active.*lacks the Array state/s);
+    await expect(rollUnits(site, 'manual-undefined', restart)).rejects.toThrow(/is not active.*lacks state.host/s);
     await Promise.all([members[1]!.stop(), members[2]!.stop()]);
     await expect(rollUnits(site, 'correct', restart)).rejects.toThrow('--correction');
     expect(await rollUnits(site, 'correct', restart, ['--correction'])).toContain('The release is active');
@@ -378,19 +378,16 @@ testWith([CURL, OPENSSL], 'a manual release shows its warnings, and the printed 
   const { site, program, restart } = await startUnits('correct');
   await site.runClient(program, ['ada']);
 
-  const faulty = await rollUnits(site, 'manual-undefined', restart);
-  for (const member of ALL) expect(faulty).toContain(`${member}: field-undefined: The migration would set state.host`);
-
-  const corrected = await rollUnits(site, 'manual', restart);
-  for (const member of ALL) expect(corrected).toContain(`${member}: no warnings`);
-  expect(corrected).toContain('awaits activation');
+  const output = await rollUnits(site, 'manual', restart);
+  for (const member of ALL) expect(output).toContain(`${member}: no warnings`);
+  expect(output).toContain('awaits activation');
   expect(await site.runClient(program)).toEqual(['ada']);
 
   const settings = site.volume('settings');
   const { DSYS_RAFT_URL, PATH } = site.localize(program).env;
   writeFileSync(join(settings, 'guests.env'), `DSYS_RAFT_URL=${DSYS_RAFT_URL}\nPATH=${PATH}\n`);
   cpSync(join(site.project(), 'secret.env'), join(settings, 'secret.env'));
-  const command = corrected.split("'").at(-2)!;
+  const command = output.split("'").at(-2)!;
   expect(read('README.md')).toContain(command);
   await execute('/bin/sh', ['-c', `${command.replaceAll('/etc/guests', settings)} --yes`], { env: {} });
   expect(await site.runClient(program)).toEqual(['grace', 'ada']);

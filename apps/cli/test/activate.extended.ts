@@ -42,49 +42,19 @@ test.each([
   expect(await run('activate --yes')).toMatchObject({ code: 0, out: 'active release: state version 1, version v2\n' });
 });
 
-test('dsys raft activate names a missing field before it asks for confirmation', async () => {
+test('dsys raft activate fails with the paths if a migration loses data', async () => {
   const admin = await freeAddress();
-  const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/field` };
+  const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/lossy` };
   const options = { ...where, create: 'if-all-empty', log() {} } as const;
-  const first = await raft.replicate({ ...options, state: {}, commands: { v1 } });
-  await first.call.v1();
-  await first.close();
-
-  const db = await raft.replicate({ ...options, state: { next: 1 }, commands: { v1, v2 } });
-  onTestFinished(() => db.close());
-  await expect
-    .poll(async () => (await dsys(`raft activate --url http://${admin}`)).err, { timeout: 60_000 })
-    .toMatch(/lacks state\.next.*migrate.*although a field is missing/s);
-});
-
-test.each([
-  ['would erase all fields', () => ({}), /lacks state\.users.*although its migration would erase stored data\?/s],
-  [
-    'would erase one field',
-    ({ price }) => ({ price }),
-    /lacks state\.users.*although its migration would erase stored data\?/s,
-  ],
-  [
-    'stores undefined',
-    (state) => ({ ...state, price: state.prise }),
-    /set state\.price to undefined.*although its migration sets a field to undefined\?/s,
-  ],
-  [
-    'does both',
-    ({ prise }) => ({ price: prise }),
-    /lacks state\.users.*state\.price.*erase stored data and its migration sets a field/s,
-  ],
-])('dsys raft activate says so in its question if a migration %s', async (name, migrate, expected) => {
-  const admin = await freeAddress();
-  const where = { name: 'shop', id: 'n1', members: { n1: await freeAddress() }, admin, dir: `${folder}/${name}` };
-  const options = { ...where, create: 'if-all-empty', activation: 'manual', log() {} } as const;
   const previous = { state: { users: ['ada'], price: 5 }, commands: { v1 } };
   const first = await raft.replicate({ ...options, ...previous });
   await first.close();
 
+  const migrate = ({ price }) => ({ price });
   const db = await raft.replicate({ ...options, ...previous, stateVersion: 2, previous, migrate });
   onTestFinished(() => db.close());
-  await expect
-    .poll(async () => (await dsys(`raft activate --url http://${admin}`)).err, { timeout: 60_000 })
-    .toMatch(expected);
+  expect(await dsys(`raft activate --yes --url http://${admin}`)).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/state\.users\s+\(missing\)/),
+  });
 });

@@ -5,7 +5,7 @@ const GROUPED_FUNCTIONS = new Set(['replicate', 'openKv']);
 
 /** The options in each group, in the page's order. */
 const GROUPS: Readonly<Record<string, string>> = {
-  Definition: 'state commands queries accept types stateVersion previous migrate stateMachine',
+  Definition: 'state commands queries accept types stateVersion previous migrate discards stateMachine',
   Cluster: 'name id members cluster dir listen create replaceDisk avoidLeadership',
   Security: 'secret clientSecret tls memberNames insecure',
   Store: 'quotaBytes history watch maxRequestBytes maxTxnOperations',

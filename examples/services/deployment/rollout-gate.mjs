@@ -2,8 +2,6 @@
 // The probe /release also answers 202, if only the operator's activation is missing.
 import { createServer } from 'node:http';
 
-const RELEASE_FAILURES = ['field-missing', 'migration-failed'];
-
 /** Whether the member has passed its trial, and serves. */
 function ready({ stage, failure, db }) {
   if (stage === 'failed') return [409, failure];
@@ -21,7 +19,7 @@ function release({ db }) {
   const { warnings } = db.health();
   const lines = [...waitingFor.map(({ id, reason }) => `${id} ${reason}`), ...warnings.map(({ detail }) => detail)];
 
-  if (warnings.some(({ code }) => RELEASE_FAILURES.includes(code))) return [409, lines.join('\n')];
+  if (warnings.some(({ code }) => code === 'migration-failed')) return [409, lines.join('\n')];
   if (waitingFor.length > 0) return [503, lines.join('\n')];
   if (pending === null) return [200, lines.join('\n')];
   if (activation === 'automatic') return [503, lines.join('\n')];

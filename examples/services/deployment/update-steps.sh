@@ -21,7 +21,7 @@ await_join() {
 
 skip() { skipped="$skipped $1"; }
 
-# Members pass their trials also if the cluster holds their release back. Before a manual activation, every member must answer,
+# Members pass their trials also if their migration has failed. Before a manual activation, every member must answer,
 # because each has tried the migration on the state at its own start, and so may have other warnings.
 await_release() {
   if [ -n "$skipped" ]; then

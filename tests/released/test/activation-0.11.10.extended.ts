@@ -1,53 +1,52 @@
-/** Members of the latest release and current members agree on holds and activations. */
+/** Members of the latest release and current members agree on the activation of a migration that loses data. */
 
 import { newFolder } from '@dsys/machine-kit';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis } from './apis.js';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 
 const IDS = ['n1', 'n2', 'n3'];
-const FIRST = { state: { count: 0 }, commands: { add: (state) => ++state.count } };
-const FORGETFUL = {
-  ...FIRST,
-  state: { count: 0, limit: 5 },
-  stateVersion: 2,
-  previous: FIRST,
-  migrate: (state) => state,
-};
+const FIRST = { state: { count: 0, cache: ['x'] }, commands: { add: (state) => ++state.count } };
+const CLEARING = { ...FIRST, stateVersion: 2, previous: FIRST, migrate: (state) => ({ ...state, cache: [] }) };
 
-test.each(['replicateOnRaft', 'replicateOnPaxos'] as const)(
-  '%s: one current member holds a migration until a released one activates it',
-  async (protocol) => {
-    const [addresses, folder] = [await freeAddresses(), newFolder('released-hold-')];
-    const start = async (id: string, definition: typeof FIRST) => {
-      const options = {
-        name: 'hold',
-        id,
-        dir: `${folder}/${id}`,
-        members: addresses,
-        timeoutMs: NO_TIMEOUT_MS,
-        log() {},
-      };
-      const member = await apis[id === 'n1' ? 'current' : 'released'][protocol]({ ...definition, ...options });
+describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol) => {
+  /** Starts released members, and returns them with a function that replaces one. */
+  async function cluster() {
+    const [addresses, folder] = [await freeAddresses(), newFolder('released-activation-')];
+    const start = async (id: string, api: keyof typeof apis, definition: object) => {
+      const where = { name: 'cache', id, dir: `${folder}/${id}`, members: addresses };
+      const member = await apis[api][protocol]({ ...definition, ...where, timeoutMs: NO_TIMEOUT_MS, log() {} });
       onTestFinished(() => member.close());
       return member;
     };
 
-    const members = await Promise.all(IDS.map((id) => start(id, FIRST)));
-    const deploy = async (definition: typeof FIRST) => {
-      for (const [i, id] of IDS.entries()) members[i] = await members[i].close().then(() => start(id, definition));
-    };
-    await until(() => members.every((member) => member.status().formatLevel.active === FORMAT_LEVEL));
-    await deploy(FIRST); // Each start now publishes the paths.
-    expect(await members[0].activate()).toMatchObject({ stateVersion: 1 });
+    const members = await Promise.all(IDS.map((id) => start(id, 'released', FIRST)));
+    async function deploy(i: number, api: keyof typeof apis, definition: object): Promise<void> {
+      await members[i].close();
+      members[i] = await start(IDS[i], api, definition);
+    }
+    return { members, deploy };
+  }
 
-    await deploy(FORGETFUL);
+  test('one current member stops it, until its definition declares the loss', async () => {
+    const { members, deploy } = await cluster();
+    for (const i of IDS.keys()) await deploy(i, i === 0 ? 'current' : 'released', CLEARING);
+    await expect(members[2].activate()).rejects.toThrow('state.cache (emptied)');
     expect(await members[2].call.add()).toBe(1);
-    expect(members[2].status().release).toMatchObject({ activation: 'manual', active: { stateVersion: 1 } });
 
+    await deploy(0, 'current', { ...CLEARING, discards: { 2: ['state.cache'] } });
     expect(await members[2].activate()).toMatchObject({ stateVersion: 2 });
-    await until(() => members[0].health().warnings.every(({ code }) => code !== 'field-missing'));
     await Promise.all(members.map((member) => member.checkState()));
-  },
-);
+  });
+
+  test('a current member starts after released members have activated it', async () => {
+    const { members, deploy } = await cluster();
+    for (const i of IDS.keys()) await deploy(i, 'released', CLEARING);
+    await members[0].activate();
+
+    await deploy(0, 'current', CLEARING);
+    expect(await members[0].read((state) => state)).toEqual({ count: 0, cache: [] });
+    await Promise.all(members.map((member) => member.checkState()));
+  });
+});

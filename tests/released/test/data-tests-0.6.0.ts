@@ -20,18 +20,18 @@ export function testSamples(data: ReleasedData): void {
     const sample = `${protocol}-paths`;
 
     async function expectShop(name: ClusterName): Promise<void> {
-      const n1 = closedLater(await REPLICATE[protocol]({ ...INVOICING_SHOP, ...optionsOf(name, 'n1', ['n1']) }));
+      const options = optionsOf(name, 'n1', ['n1']);
+      // Only the stored paths show that `coupon` was deleted, and that `limit` is new.
+      const withLimit = { ...INVOICING_SHOP, state: { ...INVOICING_SHOP.state, limit: 5 }, ...options };
+      await expect(REPLICATE[protocol](withLimit).then(closedLater)).rejects.toThrow('lacks state.limit, because');
+
+      // The log has the publication of the code that adds `invoices`, so that code still starts.
+      const n1 = closedLater(await REPLICATE[protocol]({ ...INVOICING_SHOP, ...options }));
       expect(await n1.read((shop) => shop)).toEqual({ total: 10, orders: [newOrder(), newOrder()] });
-      await expect(n1.call.invoice()).rejects.toThrow('is not active yet');
-      // Only the stored paths show that `coupon` was deleted, and that `invoices` is new.
-      const { detail } = await until(() => n1.health().warnings.find(({ code }) => code === 'field-missing'));
-      expect(detail).toContain('state.invoices');
-      expect(detail).not.toContain('coupon');
-      await n1.activate();
       expect(await n1.call.invoice()).toBe(1);
     }
 
-    test.each(FORMS)('a %s gives the state, and still holds back the release that adds a field', async (form) => {
+    test.each(FORMS)('a %s gives the state, and refuses only the fields that no member has published', async (form) => {
       await unpackCluster(`${sample}-${form}`);
       await expectShop(`${protocol}-migrations`);
     });

@@ -132,7 +132,7 @@ test('a restored backup runs its pending migrations in order', async () => {
 
 test.each([
   ['nothing', () => undefined, 'the result of migrate must be the new state'],
-  ['a class instance', () => ({ pattern: /a/ }), 'state.pattern'],
+  ['a class instance', () => ({ ...currencies.state, pattern: /a/ }), 'state.pattern'],
 ])('a migration that returns %s fails its dry run', async (_, migrate, text) => {
   const s = await deployment('Raft', ALONE);
   await s.deploy({ ...currencies, migrate }, ['n1']);

@@ -138,37 +138,13 @@ test('a replay that fails a check of level 5 only for its shared objects waits f
   for (const id of IDS) expect(await s.run(s.member(id).query.count())).toBe(2);
 });
 
-describe('without a record of its fields, a cluster', () => {
+test('without a record of its fields, a cluster only warns about a missing one, and refuses later additions', async () => {
   const added = { state: { ...counter.state, next: 1 } };
-  const warning = (s: OldCluster) => s.health('n1').warnings.find(({ code }) => code === 'field-missing')?.detail;
+  const s = await clusterAtLevel('Raft', 5);
+  await s.upgrade(added);
+  await s.advance(500);
+  expect(s.logs).toContainEqual(expect.stringMatching(/lacks state.next, because the state option.*field-missing/));
 
-  test('only warns about the code with which it reaches the floor, and holds later additions back', async () => {
-    const s = await clusterAtLevel('Raft', 5);
-    await s.upgrade(added);
-    await s.advance(500);
-    expect(warning(s)).toMatch(/lacks state.next, because the state option.*cluster. Add.*do not add it/);
-    expect(s.member('n1').status().release!.activation).toBe('automatic');
-    await s.run(s.start('n1', { state: { ...added.state, limit: 9 } }));
-    expect(warning(s)).toMatch(/lacks state.limit, because.*held back/);
-  });
-
-  test('ends the warning at activate() on another member, but not at an earlier call', async () => {
-    const s = await clusterAtLevel('Raft', 5);
-    await s.upgrade({}, ['n1', 'n2']);
-    await s.run(s.member('n2').activate());
-    await s.run(s.start('n1', added));
-    await s.advance(200);
-    expect(warning(s)).toContain('lacks state.next');
-    await s.run(s.member('n2').activate());
-    await s.advance(200);
-    expect(warning(s)).toBeUndefined();
-  });
-
-  test('does not report a text with "undefined"', async () => {
-    const notes = { state: { note: '' }, commands: { note: (state, text) => (state.note = text) } };
-    const s = await clusterAtLevel('Raft', 5, notes);
-    await s.call('note', 'undefined behaviour');
-    await s.upgrade({}, ['n1', 'n2']);
-    expect(warning(s)).toBeUndefined();
-  });
+  await s.run(s.start('n1', added));
+  await expect(s.run(s.start('n1', { state: { ...added.state, limit: 9 } }))).rejects.toThrow('lacks state.limit, bec');
 });

@@ -24,7 +24,6 @@ test.each([
   ['a changed initial value', WITH_LIMIT, ['state.limit']],
   ['a migration that forgets a changed value', { ...WITH_LIMIT, ...migrating({}) }, ['state.limit']],
   ['a migration that sets a changed value', { ...WITH_LIMIT, ...migrating({ limit: 9 }) }, []],
-  ['a migration that stores undefined', { ...BANK, ...migrating({ limit: undefined }) }, ['state.limit']],
   ['a removed field of records', { ...BANK, commands: { open: [BANK.commands.open, opening({})] } }, []],
 ])('the warnings for %s', async (_, to, paths) => {
   expect(await rehearse(BANK, to)).toEqual(about(...paths));

@@ -9,6 +9,8 @@ import { shardedBank } from './sharded-cluster.js';
 import { virtualTime } from './virtual-cluster.js';
 
 const withPoints = { ...bank, initial: () => ({ balance: 0, points: 0 }) };
+const withBonus = { ...bank, initial: () => ({ balance: 10 }) };
+const withNaN = { ...bankInCents, migrate: ({ ballance }) => ({ cents: 100 * ballance }) };
 const withUuids = { ...bankInCents, migrate: () => ({ cents: 0, id: crypto.randomUUID() }) };
 
 function rehearse({ rehearseUpgrade }: Pick<typeof raft, 'rehearseUpgrade'>, to: DefinedSharded) {
@@ -37,27 +39,23 @@ test('a rehearsal migrates both shards, and returns all keys', async () => {
   });
 });
 
-test('a rehearsal passes with a warning if the migration stores undefined', async () => {
-  const migrate = (account) => ({ ...bankInCents.migrate(account), note: account.remark });
-  const { warnings } = await rehearse(raft, { ...bankInCents, initial: () => ({ cents: 0, note: '' }), migrate });
-  expect(warnings).toContainEqual(expect.stringContaining('state.note to undefined, although initial() has a value'));
-});
-
 test.each([
   ['an edited initial value', withPoints, /initial\(\) differs.*stateVersion 2/],
   ['an edited initial value in previous', { ...bankInCents, previous: withPoints }, /initial\(\) differs/],
+  ['a migration that loses data', withNaN, /key "ada".*state.cents \(NaN/],
   ['a migration with random IDs', withUuids, /migration to state version 2 is not deterministic/],
 ])('a rehearsal rejects %s', async (_, to, message) => {
   await expect(rehearse(raft, to)).rejects.toThrow(message);
 });
 
-test('a member with an edited initial value warns at start-up, until a migration stores that value', async () => {
+test('a new field of the initial value is refused, and another edit warns until a migration stores it', async () => {
   const logs: string[] = [];
   const log = (level: string, message: string) => logs.push(`${level} ${message}`);
   const { cluster, run, advance, warnings } = await shardedBank({ shards: 1, log });
-  await run(cluster.shard(0).restart('n1', { definition: withPoints }));
+  await expect(run(cluster.shard(0).restart('n1', { definition: withPoints }))).rejects.toThrow('lacks state.points');
+  await run(cluster.shard(0).restart('n1', { definition: withBonus }));
   expect(logs.filter((line) => /^warn .*initial\(\).*stateVersion 2/.test(line))).toHaveLength(1);
-  expect(warnings(0)).toMatchObject([{ code: 'field-missing' }, { code: 'initial-changed' }]);
+  expect(warnings(0)).toMatchObject([{ code: 'initial-changed' }]);
   const definition = { ...withPoints, stateVersion: 2, previous: bank, migrate: (old) => ({ ...old, points: 0 }) };
   await run(cluster.shard(0).restart('n1', { definition }));
   await advance(3_000);
@@ -70,6 +68,9 @@ test("a replay returns a shard's migrated values, and rejects faulty releases", 
   const replay = (definition) => shardReplayOf(definition, bank)(dataOf(cluster.shard(1).member('n1')));
   expect((await replay(bankInCents)).state).toEqual(new Map([['bob', { cents: 3_000 }]]));
   await expect(replay(withPoints)).rejects.toMatchObject({ code: 'initial-changed' });
+  await expect(replay(withNaN)).rejects.toThrow(/key "bob".*state.cents \(NaN/);
+  const withProperty = { ...bankInCents, migrate: (old) => ({ cents: 0, old: Object.assign(new Map(), old) }) };
+  await expect(replay(withProperty)).rejects.toThrow(/key "bob".*value.old cannot be stored/);
   await expect(replay(withUuids)).rejects.toThrow(/not deterministic.*bob/);
   const edited = { ...bank, commands: { ...bank.commands, transfer: bank.commands.deposit } };
   await expect(replay(edited)).rejects.toMatchObject({ code: 'replay-mismatch' });

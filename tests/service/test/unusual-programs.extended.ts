@@ -1,7 +1,6 @@
 /**
  * Correct programs that resemble mistakes. Each runs under traffic, gets a release with a new command, and loses a member.
- * No member may be excluded. The only alarm allowed is `field-missing`, in the cases that the guide on deploying new code
- * lists, and `activate()` must end it.
+ * No member may be refused or excluded, or warn.
  */
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
@@ -17,7 +16,6 @@ interface Program {
   readonly migrate?: (this: Untyped, state: Untyped) => object;
   /** Further options of the first and the second release. */
   readonly options?: readonly [object, object];
-  readonly alarm?: 'held' | 'warned';
 }
 
 let lastId = 0;
@@ -36,7 +34,7 @@ const PROGRAMS: Record<string, Program> = {
     added: { limit: 5 },
     migrate: (state) => ({ ...state, limit: 5 }),
   },
-  'a key is generated once per build': { state: seeded, use: count, added: { users: { 'id-b2': {} } }, alarm: 'held' },
+  'a key is generated once per build': { state: seeded, use: count, added: { users: { 'id-b2': {} } } },
   'a command deletes an initial record': { state: seeded, use: removeSeed },
   'a migration does not restore a deleted record': { state: seeded, use: removeSeed, migrate: (state) => state },
   'a field comes and goes': {
@@ -62,19 +60,12 @@ const PROGRAMS: Record<string, Program> = {
     use: (state) => (state.tags ??= []),
     added: { tags: [] },
   },
-  'a new field is created on first use': { state: seeded, use: count, added: { cache: {} }, alarm: 'held' },
-  'a migration leaves a new field to its first use': {
-    state: seeded,
-    use: count,
-    added: { cache: {} },
-    migrate: (state) => state,
-    alarm: 'held',
-  },
+  'a field that state omits is created on first use': { state: seeded, use: (state) => (state.cache ??= {}) },
   'a migration clears a cache by omitting it': {
     state: () => ({ cache: {} }),
     use: count,
     migrate: ({ count }) => ({ count }),
-    alarm: 'warned',
+    options: [{}, { discards: { 2: ['state.cache'] } }],
   },
   'a migration resets every field': { state: seeded, use: count, migrate: () => ({ count: 0, ...seeded() }) },
   'the keys of a Map have the names of its members': {
@@ -110,7 +101,7 @@ const PROGRAMS: Record<string, Program> = {
   },
 };
 
-async function play(bench: Workbench, { state, use, added, migrate, options, alarm }: Program): Promise<void> {
+async function play(bench: Workbench, { state, use, added, migrate, options }: Program): Promise<void> {
   const first = () => ({ state: { count: 0, ...state() }, commands: { add, use } });
   const second = () => ({
     state: { ...first().state, ...added },
@@ -126,16 +117,12 @@ async function play(bench: Workbench, { state, use, added, migrate, options, ala
   for (const id of bench.ids) await bench.deploy(second(), [id]);
   await bench.sleep(options === undefined ? 1_000 : 3_000);
 
-  expect(warnings()).toEqual(alarm ? bench.ids.map(() => 'field-missing') : []);
-  expect(await db.call.ping().catch(({ code }: Untyped) => code)).toBe(
-    alarm === 'held' ? 'unsupported-command' : 'pong',
-  );
-  if (alarm) await bench.cluster.member('n2').activate();
+  expect([await db.call.ping(), warnings()]).toEqual(['pong', []]);
 
   await bench.cluster.restart('n3', second());
   await bench.expectHealthy();
   expect([await db.call.ping(), warnings()]).toEqual(['pong', []]);
-  expect(bench.logs.filter((line) => /excluded|differ|returned|lost-property/.test(line))).toEqual([]);
+  expect(bench.logs.filter((line) => /excluded|differ|returned|lost-property|field-missing/.test(line))).toEqual([]);
 }
 
 describe.each(['Raft', 'Multi-Paxos'] as const)('%s', (protocol) => {

@@ -273,6 +273,11 @@ export type StartupFailedCode =
    */
   | 'unsupported-version'
   /**
+   * The definition's `state` has a new field, which the cluster's state lacks. Add it with a migration. If commands create
+   * the field themselves, omit it from `state`.
+   */
+  | 'field-missing'
+  /**
    * A member runs a release that is too old to work with this one. Upgrade all members to 0.11.10 first, or stop all
    * members and upgrade them together.
    */

@@ -4,7 +4,6 @@ import { initialIgnored, isInitialEdited } from '../replicated/shards/initial-va
 import type { ServiceNode, ServiceProtocol } from '../service/protocol.js';
 import { CallRecorder } from '../service/testing/call-recorder.js';
 import {
-  FieldCheck,
   FOR_COMPARISON,
   type Rehearsal,
   type RehearsalOptions,
@@ -58,7 +57,6 @@ async function runShardedRehearsal(
   if (isInitialEdited(handlers.to, stateVersion, initialState)) throw initialIgnored(stateVersion);
 
   const recorder = new CallRecorder();
-  const fields = new FieldCheck();
 
   async function stateOfNewCluster(release: 'from' | 'to'): Promise<unknown> {
     const fresh = await startShardedTestCluster(protocol, options[release], {
@@ -83,7 +81,7 @@ async function runShardedRehearsal(
       async deploy(id, release) {
         for (const shard of shards) {
           await shard.member(id).close();
-          fields.check(await shard.restart(id, { definition: options[release] }));
+          await shard.restart(id, { definition: options[release] });
         }
       },
       activate: (id) => Promise.all(shards.map((shard) => shard.member(id).activate())),
@@ -93,8 +91,7 @@ async function runShardedRehearsal(
     });
 
     const state = await valuesIn(db.as(to));
-    const aboutOldData = await warnAboutOldData({ ...handlers, state, isSharded: true, stateOfNewCluster });
-    const warnings = [...fields.warnings, ...aboutOldData];
+    const warnings = await warnAboutOldData({ ...handlers, state, isSharded: true, stateOfNewCluster });
     return { state, release: cluster.shard(0).member('n3').status().release!.active, rounds, warnings };
   } finally {
     await cluster.close();

@@ -7,7 +7,7 @@ import { releasesAt } from '../../src/replicated/releases/activation.js';
 test("a shard's vote from format level 5 still matches a migration that is repeated at level 6", async () => {
   const previous = { state: {}, commands: {} };
   const migrate = () => Array(500).fill(0);
-  const runner = new CommandRunner(handlersOf({ ...previous, stateVersion: 2, previous, migrate }), 100);
+  const runner = new CommandRunner(handlersOf({ ...previous, state: [], stateVersion: 2, previous, migrate }), 100);
   const attempt = { number: 1, now: 0, round: 'r', vote: null, target: { stateVersion: 2, commands: [] } };
   const registryAt = (formatLevel: number) => ({
     ...EMPTY_REGISTRY,

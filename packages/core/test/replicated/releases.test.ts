@@ -286,15 +286,6 @@ describe('the paths of the state, from format level 6', () => {
     const next = ['a', 'b'].map((id) => withPaths(id, [1], false, manifest(1, 1, 2)));
     expect([versionIn(atLevel6(...FIRST, ...next)), pathsAfter(...FIRST, ...next)]).toEqual([[2], [1, 2]]);
   });
-
-  test.each([
-    ['all members add a path', [1, 3], false, ['a', 'b']],
-    ['their added paths differ, as generated keys do', [1, 4], false, []],
-    ['their added paths differ, but this member still holds the release', [1, 4], true, ['a', 'b']],
-  ])('the status of a pending release lists the holding members, if any: %s', (_, paths, isHeld, ids) => {
-    const next = [withPaths('a', paths, true, manifest(1, 1, 2)), withPaths('b', [1, 3], true, manifest(1, 1, 2))];
-    expect(releaseStatus(atLevel6(...FIRST, ...next), isHeld).waitingFor.map(({ id }) => id)).toEqual(ids);
-  });
 });
 
 test.each([

@@ -84,7 +84,7 @@ describe('a large state', () => {
 
 test.each([() => 1, Symbol('s')])('an unsupported value is neither valid, copied nor snapshotted (%#)', async (a) => {
   const serializer = new StateSerializer({ state: { a } });
-  await expect(serializer.validate({ a })).rejects.toThrow('state.a cannot be serialized');
+  await expect(serializer.copy({ a })).rejects.toThrow('state.a cannot be serialized');
   await expect(serializer.copy({ a })).rejects.toThrow('state.a cannot be serialized');
   await expect(serializer.snapshot().next()).rejects.toThrow('state.a cannot be serialized');
   expect(serializer.reading).toBeNull();

@@ -170,6 +170,7 @@ test('entries wait for a restore that follows a checkpoint, and are applied at o
 test.each([
   [{ stateVersion: 2 }, /stateVersion.*no migrations/],
   [{ previous: definition, migrate: () => [] }, /migrate.*no migrations/],
+  [{ discards: {} }, /discards.*no migrations/],
   [{ commands: { add: [() => 1, () => 2] } }, /commands\.add.*no versions/],
   [{ queries: { get: { signature: 2, run: () => 1 } } }, /queries\.get.*signatures/],
 ])('a definition with an unsupported feature is refused by name (%#)', (feature, message) => {

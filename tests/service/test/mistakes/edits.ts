@@ -32,10 +32,8 @@ export const EDIT_ROWS = [
       ...withCommands({ invoice: (state: Untyped) => state.next++ }),
       state: { ...COUNTER.state, next: 1 },
     };
-    await bench.deploy(next);
-    await bench.refused(db.call.invoice(), /is not active yet/);
-    const warning = await bench.reported('refused', /lacks state.next/);
-    await bench.deploy({ ...next, ...migrationIn(warning, { ACTIVE_DEFINITION: COUNTER }) });
+    const message = await bench.deployRefused(next, /lacks state.next/);
+    await bench.deploy({ ...next, ...migrationIn(message, { ACTIVE_DEFINITION: COUNTER }) });
     expect([await db.call.invoice(), await db.call.add(1)]).toEqual([1, 6]);
   }),
   row('a nested limit is added for a new version', 'refused', async (bench) => {
@@ -43,10 +41,9 @@ export const EDIT_ROWS = [
     const db = await bench.start(first);
     const limited = (state: Untyped, n: number) => (n > state.limits.daily ? refuse() : add(state, n));
     const next = { ...withCommands({ add: [add, limited] }), state: { count: 0, limits: { daily: 100 } } };
-    await bench.deploy(next);
-    const warning = await bench.reported('refused', /lacks state.limits.daily.*held back/);
+    const message = await bench.deployRefused(next, /lacks state.limits.daily/);
     expect(bench.cluster.member('n3').status().release.active.commands).toEqual({ add: 1 });
-    await bench.deploy({ ...next, ...migrationIn(warning, { ACTIVE_DEFINITION: first }) });
+    await bench.deploy({ ...next, ...migrationIn(message, { ACTIVE_DEFINITION: first }) });
     await expect(db.call.add(900_000)).rejects.toMatchObject({ name: 'CommandFailed' });
   }),
   row('a field is added to new records only, in a strict test', 'warned', async (bench) => {
@@ -55,13 +52,13 @@ export const EDIT_ROWS = [
     await db.call.reward();
     await bench.reported('warned', /items\[0\].points is NaN.*existing records in a migration/);
   }),
-  row('a field is added, and counted by a command that the log replays', 'warned', async (bench) => {
+  row('a field is added, and counted by a command that the log replays', 'refused', async (bench) => {
     const db = await running(bench, { ...COUNTER, checkIntervalMs: 0 });
     const counting = (state: Untyped, n: number) => [add(state, n), ++state.calls];
     const next = { ...withCommands({ add: counting }), state: { ...COUNTER.state, calls: 0 } };
-    await bench.restartAll(next);
-    const warning = await bench.reported('warned', /lacks state.calls \(now NaN\)/);
-    await bench.deploy({ ...next, ...migrationIn(warning, { ACTIVE_DEFINITION: next }) });
+    await bench.cluster.crash('n1');
+    const message = await bench.deployRefused(next, /lacks state.calls \(now NaN\)/);
+    await bench.deploy({ ...next, ...migrationIn(message, { ACTIVE_DEFINITION: COUNTER }) });
     const [count, calls] = await db.call.add(1);
     expect([count, calls > 0]).toEqual([6, true]);
   }),
@@ -69,9 +66,8 @@ export const EDIT_ROWS = [
     const db = await running(bench);
     const months = Object.fromEntries(Array.from({ length: 12 }, (_, i) => [`month${i}`, 0]));
     const next = { ...COUNTER, state: { ...COUNTER.state, ...months } };
-    await bench.deploy(next);
-    const warning = await bench.reported('refused', /and 2 more.*held back/);
-    await bench.deploy({ ...next, ...migrationIn(warning, { ACTIVE_DEFINITION: COUNTER }) });
+    const message = await bench.deployRefused(next, /and 2 more/);
+    await bench.deploy({ ...next, ...migrationIn(message, { ACTIVE_DEFINITION: COUNTER }) });
     expect(await db.query.all()).toMatchObject({ count: 5, ...months });
   }),
   row('a migration adds only one of two new fields', 'refused', async (bench) => {
@@ -83,7 +79,7 @@ export const EDIT_ROWS = [
     };
     await bench.deploy(next);
     await bench.refused(db.call.take(900_000), /is not active yet/);
-    await bench.reported('refused', /migrate lacks state.limit.*held back.*sets every missing field/);
+    await bench.reported('refused', /migrate lacks state.limit.*Set every field/);
     await bench.deploy({ ...next, migrate: (state: Untyped) => ({ ...state, notes: [], limit: 500 }) });
     expect(await db.call.take(900_000)).toBe(0);
   }),
@@ -102,25 +98,20 @@ export const EDIT_ROWS = [
   row('a field is renamed', 'refused', async (bench) => {
     const db = await running(bench);
     const next = { state: { total: 0 }, commands: { add: [add, (state: Untyped, n: number) => (state.total += n)] } };
-    await bench.deploy(next);
+    const message = await bench.deployRefused(next, /lacks state.total.*renamed a field, copy its old value/);
     expect(await db.call.add(1)).toBe(6);
-    const warning = await bench.reported(
-      'refused',
-      /lacks state.total.*held back.*renamed a field, copy its old value/,
-    );
     await bench.deploy({
       ...next,
-      ...migrationIn(warning.replace('= 0', '= state.count'), { ACTIVE_DEFINITION: COUNTER }),
+      ...migrationIn(message.replace('= 0', '= state.count'), { ACTIVE_DEFINITION: COUNTER }),
     });
     expect(await db.call.add(1)).toBe(7);
   }),
   row('an array becomes a Set', 'refused', async (bench) => {
     const db = await running(bench);
     const next = { ...withCommands({ tag: ({ items }: Untyped) => items.add('a').size }), state: { items: new Set() } };
-    await bench.deploy(next);
-    const warning = await bench.reported('refused', /lacks the Set state.items.*held back/);
+    const message = await bench.deployRefused(next, /lacks the Set state.items/);
     const names = { ACTIVE_DEFINITION: COUNTER, CONVERT: (items: unknown[]) => new Set(items) };
-    await bench.deploy({ ...next, ...migrationIn(warning, names) });
+    await bench.deploy({ ...next, ...migrationIn(message, names) });
     expect(await db.call.tag()).toBe(1);
   }),
   row('a field is removed', 'works', async (bench) => {
@@ -241,22 +232,16 @@ export const EDIT_ROWS = [
     await bench.reported('refused', /different results.*this.random/);
     await finishMigration(bench, db);
   }),
-  row('a migration forgets a field', 'warned', async (bench) => {
+  row('a migration forgets a field', 'refused', async (bench) => {
     const db = await running(bench);
-    await bench.deploy(
-      migrating(({ items }) => ({ items })),
-      ['n1'],
-    );
-    await bench.reported('warned', /migrate lacks state.count, so the migration would erase.*correct migrate.*spread/);
+    await bench.deploy(migrating(({ items }) => ({ items })));
+    await bench.reported('refused', /state.count \(missing\).*corrected migration.*spread/);
     await finishMigration(bench, db);
   }),
-  row('a migration reads a misspelt field', 'warned', async (bench) => {
+  row('a migration reads a misspelt field', 'refused', async (bench) => {
     const db = await running(bench);
-    await bench.deploy(
-      migrating((state) => ({ ...state, count: state.cuont })),
-      ['n1'],
-    );
-    await bench.reported('warned', /would set state.count to undefined.*stop the deployment.*misspelt/);
+    await bench.deploy(migrating((state) => ({ ...state, count: state.cuont })));
+    await bench.reported('refused', /state.count \(undefined\).*misspelt/);
     await finishMigration(bench, db);
   }),
   ...(['deploy', 'restartAll'] as const).map((method) =>
@@ -264,10 +249,10 @@ export const EDIT_ROWS = [
       const db = await running(bench);
       const next = { ...migrating(() => ({ tags: [] })), state: { ...COUNTER.state, tags: [] } };
       await bench[method](next);
-      const warning = await bench.reported('refused', /lacks state.count, state.items, so.*held back.*spread/);
+      await bench.reported('refused', /state.count \(missing\), state.items \(missing\).*spread/);
       await bench.sleep(1_000);
       expect(await db.call.add(1)).toBe(6);
-      await bench[method]({ ...next, ...migrationIn(warning.replace('NEW_FIELDS', 'tags: []'), {}) });
+      await bench[method]({ ...next, migrate: (state: object) => ({ ...state, tags: [] }) });
       await bench.sleep(1_000);
       expect(await db.query.all()).toEqual({ count: 6, items: [], tags: [] });
     }),
@@ -275,7 +260,7 @@ export const EDIT_ROWS = [
   row('a migration returns the field that it has converted', 'refused', async (bench) => {
     const db = await running(bench);
     await bench.deploy(migrating(({ items }) => items.map(String)));
-    await bench.reported('refused', /would erase the stored data.*held back/);
+    await bench.reported('refused', /loses data.*state.count \(missing\)/);
     await finishMigration(bench, db);
   }),
   row('a registered type is renamed', 'refused', async (bench) => {

@@ -69,10 +69,8 @@ export const SHARD_ROWS = [
       ...bankWith({ reward: ([account]: Untyped) => ++account.points }),
       initial: () => ({ cents: 0, points: 0 }),
     };
-    await deploy(bench, next);
-    await bench.refused(db.as(next).at('ada').reward(), /is not active yet/);
-    const warning = await bench.reported('refused', /lacks state.points/);
-    await deploy(bench, { ...next, ...migrationIn(warning, { ACTIVE_DEFINITION: bankWith() }) });
+    const message = await bench.deployRefused({ definition: next }, /lacks state.points/, bench.cluster.shard(0));
+    await deploy(bench, { ...next, ...migrationIn(message, { ACTIVE_DEFINITION: bankWith() }) });
     await bench.sleep(3_000);
     expect([await db.as(next).at('ada').reward(), await db.as(next).at('bob').reward()]).toEqual([1, 1]);
   }),
@@ -88,36 +86,10 @@ export const SHARD_ROWS = [
     await deploy(bench, next);
     await bench.sleep(3_000);
     await bench.refused(db.as(next).at('ada').reward(), /is not active yet/);
-    await bench.reported('refused', /migrate lacks state.points.*held back.*sets every missing field/);
+    await bench.reported('refused', /migrate lacks state.points.*Set every field/);
     await deploy(bench, { ...next, migrate: (account: object) => ({ ...account, points: 0 }) });
     await bench.sleep(3_000);
     expect(await db.as(next).at('ada').reward()).toBe(1);
-  }),
-  row('a migration keeps only one of two fields', 'warned', async (bench) => {
-    const db = await start(bench);
-    const second = { ...bankWith(), initial: () => ({ cents: 0, points: 0 }), stateVersion: 2, previous: bankWith() };
-    const previous = { ...second, migrate: (account: object) => ({ ...account, points: 1 }) };
-    await deploy(bench, previous);
-    await bench.sleep(3_000);
-
-    const next = { ...second, stateVersion: 3, previous, migrate: () => ({ points: 10 }) };
-    await bench.deploy({ definition: next }, ['n1'], bench.cluster.shard(0));
-    const warning = await bench.reported('warned', /lacks state.cents, so the migration would erase.*not held back/);
-    await deploy(bench, { ...next, ...migrationIn(warning.replace('NEW_FIELDS', 'points: 10'), {}) });
-    await bench.sleep(3_000);
-    expect(bench.cluster.shard(0).member('n1').status().release.active.stateVersion).toBe(3);
-    expect(await db.at('ada').deposit(1)).toBe(6);
-  }),
-  row('a migration that drops a field has run', 'warned', async (bench) => {
-    await start(bench);
-    const second = { ...bankWith(), initial: () => ({ cents: 0, points: 0 }), stateVersion: 2, previous: bankWith() };
-    const previous = { ...second, migrate: (account: object) => ({ ...account, points: 1 }) };
-    await deploy(bench, previous);
-    await bench.sleep(3_000);
-
-    await deploy(bench, { ...second, stateVersion: 3, previous, migrate: ({ cents }: Untyped) => ({ cents }) });
-    await bench.reported('warned', /lacks state.points, because the migration has erased.*initial\(\).*restore shards/);
-    await Promise.all([0, 1].map((shard) => bench.cluster.shard(shard).member('n1').activate()));
   }),
   row('a migration lacks the spread', 'refused', async (bench) => {
     const db = await start(bench);
@@ -130,8 +102,8 @@ export const SHARD_ROWS = [
     };
     await deploy(bench, next);
     await bench.sleep(3_000);
-    const warning = await bench.reported('refused', /lacks state.cents, so.*held back.*spread/);
-    await deploy(bench, { ...next, ...migrationIn(warning.replace('NEW_FIELDS', 'points: 0'), {}) });
+    await bench.reported('refused', /state.cents \(missing\).*spread/);
+    await deploy(bench, { ...next, migrate: (account: object) => ({ ...account, points: 0 }) });
     await bench.sleep(3_000);
     expect(bench.cluster.shard(0).member('n1').status().release.active.stateVersion).toBe(2);
     expect(await db.at('ada').deposit(1)).toBe(6);

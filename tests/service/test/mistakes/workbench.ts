@@ -48,7 +48,7 @@ export const depthOf = (n: number): number => (n === 0 ? 0 : 1 + depthOf(n - 1))
 /** Returns the code that a message has in backticks. */
 export const codeIn = (message: string): string => message.split('`')[1]!;
 
-/** Evaluates the migration that a warning prints. */
+/** Evaluates the migration that a message prints. */
 export const migrationIn = (message: string, names: Record<string, unknown>): object =>
   new Function(...Object.keys(names), `return { ${codeIn(message)} };`)(...Object.values(names));
 
@@ -116,9 +116,16 @@ export class Workbench {
   /** Closes and restarts members one at a time. */
   async deploy(changes: object, ids = this.ids, cluster = this.cluster): Promise<void> {
     for (const id of ids) {
-      await cluster.member(id).close();
+      await runningMembers(cluster, [id])[0]?.close();
       await cluster.restart(id, changes);
     }
+  }
+
+  /** Deploys code that the first member refuses to start with, and returns the message. */
+  async deployRefused(changes: object, message: RegExp, cluster = this.cluster): Promise<string> {
+    const deploying = this.deploy(changes, ['n1'], cluster);
+    await this.refused(deploying, message);
+    return deploying.then(String, (error) => error.message);
   }
 
   /** Like `deploy`, but does not wait for an excluded member, whose start ends only after its repair. */

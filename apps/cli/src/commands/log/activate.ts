@@ -34,16 +34,7 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     }
 
     const target = release.pending === null ? 'the code that all members have' : versionsText(release.pending);
-    const risks: string[] = [];
-    for (const { code, detail } of leader.status.health.warnings ?? []) {
-      const risk = riskOf(code, detail);
-      if (risk === null) continue;
-      context.note(`warning: ${showText(detail, 2_000)}`);
-      risks.push(risk);
-    }
-
-    const question = `Activate ${target}${risks.length === 0 ? '' : `, although ${risks.join(' and ')}`}?`;
-    if (!(await confirm(context, `${question} This cannot be undone.`, yes))) return EXIT.finding;
+    if (!(await confirm(context, `Activate ${target}? This cannot be undone.`, yes))) return EXIT.finding;
 
     return requestOfService(context, operators, leader, {
       route: 'activate',
@@ -54,12 +45,3 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     });
   },
 });
-
-/** Returns the risk that a warning means for an activation, or null if there is none. */
-function riskOf(code: string, detail: string): string | null {
-  if (code === 'field-undefined') return 'its migration sets a field to undefined';
-  if (code !== 'field-missing') return null;
-
-  // This code stands for two risks, and only its text tells them apart.
-  return detail.includes('would erase') ? 'its migration would erase stored data' : 'a field is missing';
-}

@@ -4,13 +4,11 @@
  */
 import { seededRandom, split, unit } from '@dsys/codec/random';
 import type { CommandRunner } from '../command-runner.js';
-import { migrated, type ShardHooks } from '../definition.js';
 import { messageOf } from '../errors.js';
+import { TRANSACTIONS_LEVEL } from '../format-level.js';
 import type { Registry } from '../registry.js';
-import type { CommandContext } from '../types.js';
 import { ATTEMPTS_LEVEL, type Attempt } from './attempt-format.js';
-
-export type MigrationContext = Pick<CommandContext, 'now' | 'random'>;
+import { type MigrationContext, migrateCopy } from './migration-steps.js';
 
 export function migrationContext(now: number, seed: number, clusterId: string): MigrationContext {
   // The label separates the numbers from those of the command whose index equals the seed.
@@ -32,18 +30,10 @@ export class Migrator {
     this.runner = runner;
   }
 
-  /** Migrates a copy of the state, or of a shard's values. Only a shard's migration runs in time slices. */
-  async migrateCopy(from: number, to: number, context: MigrationContext): Promise<unknown> {
-    const { handlers, serializer, state } = this.runner;
-    const migrate = (copy: unknown): unknown => migrated(handlers, copy, from, to, context);
-    if (handlers.shard === undefined) return migrate(await serializer.copy(state));
-    return serializer.run(migrateParts(handlers.shard, state, migrate));
-  }
-
-  /** Runs the registry's attempt, keeps the result, and returns its checksum. */
+  /** Runs the registry's attempt, keeps the result, and returns its checksum. It rejects if the migration loses data. */
   async dryRun(registry: Registry): Promise<string> {
     this.discard();
-    this.kept = await this.run(registry);
+    this.kept = await this.run(registry, true);
     return this.kept.checksum;
   }
 
@@ -73,7 +63,7 @@ export class Migrator {
     this.discard();
 
     try {
-      const result = kept?.checksum === checksum ? kept : await this.run(registry);
+      const result = kept?.checksum === checksum ? kept : await this.run(registry, false);
       return {
         state: runner.handlers.shard?.withValues(runner.state, result.value) ?? result.value,
         divergence: result.checksum === checksum ? null : describe('gave another result than the one in the log'),
@@ -83,21 +73,18 @@ export class Migrator {
     }
   }
 
-  private async run({ clusterId, formatLevel, releases, migrations }: Registry): Promise<Result> {
+  private async run({ clusterId, formatLevel, releases, migrations }: Registry, isChecked: boolean): Promise<Result> {
     const { number, now, round, target } = migrations.attempt as Attempt;
-    const context = migrationContext(now, number, clusterId);
-    const value = await this.migrateCopy(releases!.active.stateVersion, target.stateVersion, context);
+    const value = await migrateCopy(this.runner, {
+      from: releases!.active.stateVersion,
+      to: target.stateVersion,
+      context: migrationContext(now, number, clusterId),
+      isChecked,
+      copiesResults: formatLevel >= TRANSACTIONS_LEVEL,
+    });
+
     // A shard's vote can outlast a rise of the format level. Its values are encoded, so they share no objects.
     const checksumLevel = round === null ? formatLevel : ATTEMPTS_LEVEL;
     return { value, checksum: await this.runner.serializer.checksumOf(value, checksumLevel) };
   }
-}
-
-function* migrateParts(shard: ShardHooks, state: unknown, migrate: (part: unknown) => unknown): Generator<undefined> {
-  const parts: unknown[] = [];
-  for (const part of shard.split(state)) {
-    parts.push(migrate(part));
-    yield;
-  }
-  return shard.valuesOf(parts);
 }

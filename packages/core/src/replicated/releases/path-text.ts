@@ -2,6 +2,7 @@
 import { builtInClassOf } from '@dsys/codec';
 import { isObject } from '../../values/cbor/format.js';
 import { shortened } from '../../values/difference.js';
+import { expressionOf, isIdentifier, quoted } from './path-patterns.js';
 import type { MissingPath } from './state-paths.js';
 
 const MAX_LISTED = 10;
@@ -11,16 +12,19 @@ const MAX_LITERAL_DEPTH = 2;
 /** It replaces a large value, and any text, because text may be a secret. */
 const PLACEHOLDER = 'INITIAL_VALUE';
 
+/** Describes the first few items, and counts the rest. */
+export const listSome = <T>(items: readonly T[], describe: (item: T) => string): string =>
+  items.slice(0, MAX_LISTED).map(describe).join(', ') +
+  (items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : '');
+
 /** Returns a list such as `state.limits.daily, the Map state.users`. */
-export function listPaths(paths: readonly MissingPath[]): string {
-  const listed = paths.slice(0, MAX_LISTED).map(({ keys, className, found }) => {
+export const listPaths = (paths: readonly MissingPath[]): string =>
+  listSome(paths, ({ keys, className, found }) => {
     const expression = shortened(expressionOf(keys));
     if (found === 'another class') return `the ${className} ${expression}`;
     if (found === 'undefined in text') return `${expression} (now a text with "undefined")`;
     return found === 'NaN' ? `${expression} (now NaN)` : expression;
   });
-  return listed.join(', ') + (paths.length > MAX_LISTED ? ` and ${paths.length - MAX_LISTED} more` : '');
-}
 
 /**
  * Returns statements that add all of the paths to `state`. They never overwrite data with an initial value. Returns null
@@ -46,14 +50,6 @@ function statementFor({ keys, found, initialValue }: MissingPath): string {
   // `||=` also resets a counter that becomes NaN before the statement is deployed.
   return `${target} ${initialValue === 0 ? '||=' : '??='} ${literal};`;
 }
-
-const isIdentifier = (key: string): boolean => /^[A-Za-z_$][\w$]*$/.test(key);
-
-/** A backtick would end the code in a message. */
-const quoted = (key: string): string => JSON.stringify(key).replaceAll('`', '\\x60');
-
-export const expressionOf = (keys: readonly string[]): string =>
-  `state${keys.map((key) => (isIdentifier(key) ? `.${key}` : `[${quoted(key)}]`)).join('')}`;
 
 function literalOf(value: unknown, depth: number): string {
   if (typeof value === 'string') return value === '' ? "''" : PLACEHOLDER;

@@ -34,7 +34,7 @@ export interface ReleaseStatus {
   readonly active: Release;
   /** Newer versions that every member has but that are not active yet, or `null`. */
   readonly pending: Release | null;
-  /** `'manual'` if any member has that setting, or holds its code back because the state lacks an added field. */
+  /** `'manual'` if any member has that setting. */
   readonly activation: 'automatic' | 'manual';
   /** The members that hold back new code, sorted by ID. */
   readonly waitingFor: readonly { readonly id: NodeId; readonly reason: string }[];

@@ -6,7 +6,7 @@ import { decodeValue } from '../../values/values.js';
 import type { ShardHooks } from '../definition.js';
 import { emptyShard, NO_MIGRATION, type ShardState } from './state.js';
 
-export const MIGRATION_HOOKS: ShardHooks<ShardState, Pick<ShardState, 'initial' | 'buckets'>> = {
+export const MIGRATION_HOOKS: Omit<ShardHooks<ShardState, Pick<ShardState, 'initial' | 'buckets'>>, 'application'> = {
   statusQuery: '$summary',
   isDrained: ({ locks }) => locks.size === 0,
   split({ shard, shardCount, initial, buckets }) {
@@ -17,8 +17,6 @@ export const MIGRATION_HOOKS: ShardHooks<ShardState, Pick<ShardState, 'initial' 
   },
   valuesOf: (parts) => ({ initial: parts[0]!.initial, buckets: new Map(parts.flatMap(({ buckets }) => [...buckets])) }),
   withValues: (state, values) => ({ ...state, ...values, migration: { ...NO_MIGRATION } }),
-  sampleOf({ initial, buckets }) {
-    const [value = initial] = [...buckets.values()].find(({ size }) => size > 0)?.values() ?? [];
-    return decodeValue(value);
-  },
+  entriesOf: ({ buckets }) => [...buckets.values()].flatMap((bucket) => [...bucket]),
+  initialValueOf: ({ initial }) => decodeValue(initial),
 };

@@ -6,7 +6,7 @@
 
 import { logOf } from '../../driver/telemetry/logger.js';
 import type { Handlers } from '../../replicated/definition.js';
-import { expressionOf } from '../../replicated/releases/path-text.js';
+import { expressionOf } from '../../replicated/releases/path-patterns.js';
 import { pathsOf } from '../../replicated/releases/state-paths.js';
 import { firstDifference } from '../../values/difference.js';
 import { missingRecordFields } from './record-fields.js';

@@ -7,7 +7,7 @@ import type { PbftDefinition, PbftFunctions } from './types.js';
 /** @throws TypeError or RangeError if the definition is invalid, or has versions or a migration. */
 export function pbftHandlersOf(definition: UncheckedDefinition): Handlers {
   requireOptions(definition);
-  for (const option of ['migrate', 'previous', 'stateVersion'] as const) {
+  for (const option of ['migrate', 'previous', 'stateVersion', 'discards'] as const) {
     if (definition[option] !== undefined) {
       throw outOfRange(option, 'omitted, because PBFT services have no migrations', definition[option]);
     }

@@ -1,0 +1,371 @@
+import { expect, test } from 'vitest';
+import { CommandRunner } from '../../src/replicated/command-runner.js';
+import { handlersOf } from '../../src/replicated/definition.js';
+import { migrateCopy } from '../../src/replicated/releases/migration-steps.js';
+import { migrationContext } from '../../src/replicated/releases/migrator.js';
+
+// biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
+type Migrate = (state: any) => unknown;
+
+interface Release {
+  /** The cluster's state. It is also the previous initial state, unless that is given. */
+  readonly stored?: object;
+  readonly before?: object;
+  readonly state?: object;
+  readonly commands?: object;
+  readonly discards?: readonly string[];
+}
+
+const ACCOUNTS = new Map([
+  ['ada', { balance: 7, note: 'vip', tags: ['a'], since: new Date(1) }],
+  ['bob', { balance: 3, tags: [], since: new Date(2) }],
+]);
+const BANK = { accounts: ACCOUNTS, audit: ['opened'], price: 5, limits: { daily: 9, size: 1 } };
+const JOBS = { pending: [1, 2].map((id) => ({ id, name: `job ${id}` })), done: [{ id: 0, name: 'first' }] };
+
+const dictionary = (fields: object) => Object.assign(Object.create(null), fields);
+const table = (size: number) => Object.fromEntries(Array.from({ length: size }, (_, i) => [`u${i}`, { n: i }]));
+const without = (state: object, name: string) => Object.fromEntries(Object.entries(state).filter(([k]) => k !== name));
+const eachAccount =
+  (change: Migrate): Migrate =>
+  (state) => ({ ...state, accounts: new Map([...state.accounts].map(([id, each]) => [id, change(each)])) });
+
+function run(definition: object, stored: object): Promise<unknown> {
+  const runner = new CommandRunner(handlersOf(definition), 100);
+  runner.state = stored;
+  const context = migrationContext(0, 0, 'test');
+  const to = runner.handlers.stateVersion;
+  return migrateCopy(runner, { from: 1, to, context, isChecked: true, copiesResults: true });
+}
+
+function dryRun(migrate: Migrate, release: Release = {}): Promise<unknown> {
+  const { stored = BANK, before = stored, state = before, commands = {}, discards = [] } = release;
+  const previous = { state: before, commands: {} };
+  return run({ stateVersion: 2, previous, migrate, state, commands, discards: { 2: discards } }, stored);
+}
+
+const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Release][] = [
+  ['omits a field', 'state.audit (missing)', (s) => without(s, 'audit')],
+  ['omits a nested field', 'state.limits.daily (missing)', (s) => ({ ...s, limits: { size: 2 } })],
+  ['omits an object', 'state.limits (missing)', (s) => without(s, 'limits')],
+  [
+    'omits an optional field that has data',
+    'state.price (missing)',
+    (s) => without(s, 'price'),
+    { state: { price: undefined } },
+  ],
+  [
+    'omits a field with an inherited name',
+    'state.toString (missing)',
+    () => ({ a: 1 }),
+    { stored: { a: 1, toString: 3 } },
+  ],
+  [
+    'omits a field of an object without a prototype',
+    'state.b (missing)',
+    () => ({ a: 1 }),
+    { stored: dictionary({ a: 1, b: 2 }) },
+  ],
+  ['omits one of 201 fields', 'state.u7 (missing)', (s) => without(s, 'u7'), { stored: table(201) }],
+  [
+    'omits a field with an odd name',
+    'state["a `b"] (missing)'.replace('`', '\\u0060'),
+    () => ({ c: 1 }),
+    { stored: { 'a `b': 1, c: 1 } },
+  ],
+  ['misspells a field', 'state.audit (undefined)', (s) => ({ ...s, audit: s.audits })],
+  [
+    'misspells a field of the records',
+    'state.accounts[*].balance (undefined)',
+    eachAccount((a) => ({ ...a, balance: a.ballance })),
+  ],
+  [
+    'misspells a field that few records have',
+    'state.accounts[*].note (undefined)',
+    eachAccount((a) => ({ ...a, note: a.notes })),
+  ],
+  [
+    'loses a field of some records',
+    'state.accounts[*].balance (undefined)',
+    eachAccount((a) => ({ ...a, balance: a.note && a.balance })),
+  ],
+  [
+    'misspells a field that it renames',
+    'state.accounts[*].cents (undefined)',
+    eachAccount(({ balance, ...a }) => ({ ...a, cents: a.ballance })),
+  ],
+  [
+    'misspells a field of the records that it keeps',
+    'state.pending[*].name (undefined)',
+    (s) => ({ ...s, pending: [{ id: 1, name: undefined }] }),
+    { stored: JOBS },
+  ],
+  ['returns nothing for each record', 'state.accounts[*] (undefined)', eachAccount(() => undefined)],
+  [
+    'misspells a field in a large dictionary',
+    'state.users[*].n (undefined)',
+    (s) => Object.assign(s, (s.users.u250.n = undefined)),
+    { stored: { users: table(300) }, before: { users: {} } },
+  ],
+  ['computes NaN', 'state.price (NaN or invalid)', (s) => ({ ...s, price: 100 * s.prise })],
+  [
+    'computes NaN in a new field of the records',
+    'state.accounts[*].cents (NaN or invalid)',
+    eachAccount((a) => ({ ...a, cents: 100 * a.ballance })),
+  ],
+  [
+    'computes NaN in a new optional field',
+    'state.fee (NaN or invalid)',
+    (s) => ({ ...s, fee: +s.prise }),
+    { state: { fee: undefined } },
+  ],
+  [
+    'replaces data by the NaN that state has',
+    'state.price (NaN or invalid)',
+    (s) => ({ ...s, price: Number.NaN }),
+    { state: { price: Number.NaN } },
+  ],
+  [
+    'repairs one NaN and computes another',
+    'state.b (NaN or invalid)',
+    ({ a }) => ({ a: 0, b: a }),
+    { stored: { a: Number.NaN, b: 1 } },
+  ],
+  [
+    'computes invalid dates',
+    'state.accounts[*].since (NaN or invalid)',
+    eachAccount((a) => ({ ...a, since: new Date(a.sinse) })),
+  ],
+  [
+    'gives all records the key undefined',
+    'state.pending.keys() (NaN or invalid)',
+    (s) => ({ ...s, pending: new Map(s.pending.map((job) => [job.idd, job])) }),
+    { stored: JOBS, state: {} },
+  ],
+  [
+    'spreads the initial state last',
+    'state.accounts (emptied), state.audit (emptied)',
+    (s) => ({ ...s, accounts: new Map(), audit: [] }),
+  ],
+  ['empties a collection in place', 'state.accounts (emptied)', (s) => Object.assign(s, s.accounts.clear())],
+  ['spreads a Map into an object', 'state.accounts (emptied)', (s) => ({ ...s, accounts: { ...s.accounts } })],
+  ['empties a Set', 'state (emptied)', () => new Set(), { stored: new Set([1]) }],
+  [
+    'empties a dictionary',
+    'state.users (emptied)',
+    () => ({ users: {} }),
+    { stored: { users: table(2) }, before: { users: {} } },
+  ],
+  ['empties a list in every record', 'state.accounts[*].tags (emptied)', eachAccount((a) => ({ ...a, tags: [] }))],
+  ['replaces a collection by null', 'state.audit (emptied)', (s) => ({ ...s, audit: null })],
+  [
+    'moves only some records',
+    'state.pending (emptied)',
+    (s) => ({ pending: [], done: [...s.done, s.pending[0]] }),
+    { stored: JOBS },
+  ],
+  [
+    'keeps only an index of the records',
+    'state.pending (emptied)',
+    (s) => ({ ...s, pending: [], ids: s.pending.map(({ id }) => ({ id })) }),
+    { stored: JOBS },
+  ],
+  [
+    'replaces the items by others elsewhere',
+    'state.a (emptied)',
+    () => ({ a: [], b: ['y'] }),
+    { stored: { a: ['x'] } },
+  ],
+];
+
+test.each(LOSSES)(
+  'a migration that %s fails with %s, unless discards lists it',
+  async (_, listed, migrate, release) => {
+    await expect(dryRun(migrate, release)).rejects.toMatchObject({
+      message: `migrate loses data that discards does not list: ${listed}`,
+    });
+
+    const discards = listed.split(', ').map((each) => each.replace(/ \([\w ]+\)$/, ''));
+    await expect(dryRun(migrate, { ...release, discards })).resolves.toBeDefined();
+  },
+);
+
+test.each<[string, string, Migrate, Release]>([
+  ['forgets a new field', 'state.tags', (s) => s, { state: { tags: [] } }],
+  ['sets a new field to undefined', 'state.host', (s) => ({ ...s, host: s.hots }), { state: { host: '' } }],
+  ['forgets one of two renames', 'state.cents', (s) => ({ log: s.audit }), { state: { log: [], cents: 0 } }],
+  ['forgets a nested rename', 'state.limits.perDay', (s) => s, { state: { limits: { perDay: 0 } } }],
+  ['does not convert a collection', 'the Set state.audit', (s) => s, { state: { audit: new Set() } }],
+  [
+    'converts a collection that state keeps',
+    'the Map state.accounts',
+    (s) => ({ ...s, accounts: [...s.accounts] }),
+    {},
+  ],
+  ['returns an array for a Map', 'the Map state', (s) => [...s], { stored: ACCOUNTS }],
+  [
+    'forgets a field that replaces a deleted one',
+    'state.next',
+    (s) => s,
+    { before: { coupon: 1 }, state: { next: 1 }, commands: { take: (s) => s.next++ } },
+  ],
+])('a migration that %s fails, because its result lacks %s', async (_, listed, migrate, release) => {
+  await expect(dryRun(migrate, release)).rejects.toMatchObject({ message: `the result of migrate lacks ${listed}` });
+});
+
+test('a migration that assigns its records to the properties of a Map fails', async () => {
+  const migrate: Migrate = (users) => ({ byId: Object.assign(new Map(), users) });
+  await expect(dryRun(migrate, { stored: table(2), state: {} })).rejects.toThrow(
+    /state.byId cannot be stored.*map.set/,
+  );
+});
+
+function linkedRing(size: number): object {
+  const first = { value: 0, next: {} };
+  let last = first;
+  for (let value = 1; value < size; value++) last = last.next = { value, next: first };
+  return { first };
+}
+
+test.each<[string, Migrate, Release?]>([
+  ['keeps everything', (s) => s],
+  ['renames a field', ({ audit, ...s }) => ({ ...s, log: audit }), { state: { ...without(BANK, 'audit'), log: [] } }],
+  ['renames a field of the records', eachAccount(({ balance, ...a }) => ({ ...a, cents: 100 * balance }))],
+  [
+    'renames a field and adds an optional one',
+    eachAccount(({ balance, ...a }) => ({ ...a, cents: balance, email: undefined })),
+  ],
+  [
+    'splits a field',
+    ({ name }) => ({ first: name[0], last: name[1] }),
+    { stored: { name: ['Ada'] }, state: { first: '', last: undefined } },
+  ],
+  ['drops a field that state no longer lists', (s) => without(s, 'audit'), { state: without(BANK, 'audit') }],
+  [
+    'drops a field and adds an optional one',
+    ({ a }) => ({ a, c: undefined }),
+    { stored: { a: 1, b: 2 }, state: { a: 0, c: undefined } },
+  ],
+  ['drops a field and copies one that records may lack', eachAccount(({ balance, note }) => ({ balance, note }))],
+  [
+    'moves the records to another collection',
+    (s) => ({ pending: [], done: [...s.done, ...s.pending] }),
+    { stored: JOBS },
+  ],
+  [
+    'moves the records to a Map, with a new field',
+    (s) => ({ ...s, pending: [], old: new Map(s.pending.map((job) => [job.id, { ...job, at: 5 }])) }),
+    { stored: JOBS },
+  ],
+  [
+    'moves the records to two collections',
+    ({ pending: [a, b], done }) => ({ pending: [], done, odd: [a], even: [b] }),
+    { stored: JOBS },
+  ],
+  ['turns an array into a Set', (s) => ({ ...s, audit: new Set(s.audit) }), { state: { audit: new Set() } }],
+  [
+    'turns a Map into a dictionary',
+    (s) => ({ ...s, accounts: Object.fromEntries(s.accounts) }),
+    { state: { accounts: {} } },
+  ],
+  [
+    'turns a Map into an array, with an optional field',
+    (s) => [...s.values()].map((a) => ({ ...a, email: undefined })),
+    { stored: ACCOUNTS, state: [] },
+  ],
+  ['turns a dictionary into a Map', (s) => new Map(Object.entries(s)), { stored: table(300), state: new Map() }],
+  [
+    'wraps the state',
+    (accounts) => ({ accounts, log: [] }),
+    { stored: ACCOUNTS, state: { accounts: new Map(), log: [] } },
+  ],
+  ['adds an optional field to the records', eachAccount((a) => ({ ...a, email: undefined }))],
+  [
+    'removes a record and adds an optional field',
+    (s) => ({ ...s, pending: [{ ...s.pending[0], at: undefined }] }),
+    { stored: JOBS },
+  ],
+  [
+    'removes a record and copies an optional field',
+    (s) => s.slice(1).map(({ note }) => ({ note })),
+    { stored: [{ note: 1 }, { note: 2 }, {}] },
+  ],
+  ['sorts records of which some have undefined', (s) => s.reverse(), { stored: [{ note: 1 }, { note: undefined }] }],
+  ['empties the list of one record', (s) => [[], s[1]], { stored: [[1], [2]] }],
+  ['replaces null by undefined in the records', () => [{ note: undefined }], { stored: [{ note: null }] }],
+  [
+    'sets a number and an object to null',
+    (s) => ({ ...s, price: null, limits: null }),
+    { state: { price: 0, limits: null } },
+  ],
+  ['adds undefined where state has null', (s) => ({ ...s, owner: undefined }), { state: { owner: null } }],
+  ['moves a stored NaN', ({ mean }) => ({ average: mean }), { stored: { mean: Number.NaN }, state: { average: 0 } }],
+  ['adds the NaN that state has', (s) => ({ ...s, mean: Number.NaN }), { state: { mean: Number.NaN } }],
+  ['does not restore a deleted field', (s) => s, { before: { ...BANK, coupon: 5 } }],
+  ['copies a deleted field', ({ a, b }) => ({ a, b }), { stored: { a: 1 }, before: { a: 1, b: 2 } }],
+  ['does not add a generated ID', (s) => s, { state: { ...BANK, '9b1deb4d-3b7d': {} } }],
+  [
+    'does not add a generated key that looks like a name',
+    (s) => s,
+    { stored: { users: { kqzw: 1 } }, before: { users: { xbtr: 1 } }, state: { users: { mfjd: 1 } } },
+  ],
+  ['reorders two references to one list', ({ a }) => ({ b: a, a }), { stored: { a: JOBS.done, b: JOBS.done } }],
+  ['keeps a long ring of linked records', (s) => s, { stored: linkedRing(1_000), before: {} }],
+])('a migration that %s passes', async (_, migrate, release) => {
+  await expect(dryRun(migrate, release)).resolves.toBeDefined();
+});
+
+test.each([
+  ['state.accounts', true],
+  ['state[*][*].balance', true],
+  ['state.accounts[*].note', false],
+  ['state.accounts[*].balance.cents', false],
+  ['state.account', false],
+])('whether %s in discards covers a lost state.accounts[*].balance is %s', async (path, isCovered) => {
+  const migrate = eachAccount((account) => ({ ...account, balance: undefined }));
+  const outcome = await dryRun(migrate, { discards: [path] }).then(Boolean, () => false);
+  expect(outcome).toBe(isCovered);
+});
+
+test('an error names ten paths, and counts the rest', async () => {
+  await expect(dryRun(() => ({ a: 1 }), { stored: table(12) })).rejects.toThrow(/u9 \(missing\) and 2 more$/);
+});
+
+const FIRST = { state: { cache: ['x'] }, commands: {} };
+const CLEARING = { ...FIRST, stateVersion: 2, previous: FIRST, migrate: () => ({ cache: [] }) };
+const DECLARED = { ...CLEARING, discards: { 2: ['state.cache'] } };
+
+test('a definition that spreads its predecessor does not inherit its discards', async () => {
+  const refilled = { ...DECLARED, migrate: () => ({ cache: ['y'] }) };
+  const third = { ...DECLARED, stateVersion: 3, previous: refilled };
+  await expect(run(third, FIRST.state)).rejects.toThrow('state.cache (emptied)');
+});
+
+test('each migration of a chain is checked with its own discards', async () => {
+  const third = { ...FIRST, stateVersion: 3, migrate: (state: object) => state, discards: { 3: ['state.cache'] } };
+  await expect(run({ ...third, previous: CLEARING }, FIRST.state)).rejects.toThrow('state.cache (emptied)');
+  expect(await run({ ...third, previous: DECLARED }, FIRST.state)).toEqual({ cache: [] });
+});
+
+test('a migration cannot change a constant that its predecessor has returned', async () => {
+  const constant: string[] = [];
+  const second = { ...CLEARING, migrate: (state: object) => ({ ...state, constant }) };
+  const migrate: Migrate = (state) => ({ ...state, size: state.constant.push('x') });
+  await run({ ...FIRST, stateVersion: 3, previous: second, migrate }, FIRST.state);
+  expect(constant).toEqual([]);
+});
+
+test.each([
+  [['state.cache'], 'discards must be an object'],
+  [new Map(), 'discards must be an object'],
+  [{ 2: 'state.cache' }, 'discards[2] must be an array'],
+  [{ 1: [] }, 'a key of discards'],
+  [{ 3: [] }, 'a key of discards'],
+  [{ cache: [] }, 'a key of discards'],
+  ...['cache', 'other.cache', 'state.', 'state.a b', 'state[0]', 'state["\\q"]', 5].map((path) => [
+    { 2: [path] },
+    'a path in discards',
+  ]),
+])('the discards %o are refused', (discards, message) => {
+  expect(() => handlersOf({ ...CLEARING, discards })).toThrow(message as string);
+});
