@@ -83,7 +83,7 @@ test('a backup with the metrics token asks for the admin token', async () => {
   const metricsToken = 'secret-of-the-scraper';
   const call = ['raft', 'backup', 'unused.backup', '--url', await serve('raft', {}, { token, metricsToken })];
   const { err } = await dsys(call, { env: { DSYS_ADMIN_TOKEN: metricsToken } });
-  expect(err).toContain('if this is the metrics token, pass the admin token');
+  expect(err).toContain('(HTTP 403): The metrics token allows only GET /metrics. Send the admin token.');
 });
 
 test.each(['', 'two\nsecrets'])('a token file that contains %j is rejected, and is not printed', async (text) => {

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { dsys } from './dsys.js';
 
 const folder = newFolder('dsys-invitations-');
+const token = 'a-token-for-the-admin-api-of-this-test';
 const freeAddress = async () => `127.0.0.1:${await freePort()}`;
 
 test.each([
@@ -21,12 +22,12 @@ test.each([
     dir: `${folder}/${family}`,
     members: { n1: await freeAddress() },
     create: 'if-all-empty',
-    admin,
+    admin: { listen: admin, token },
     state: {},
     commands: { touch() {} },
   });
   onTestFinished(() => db.close());
-  const run = (call: string) => dsys(`${family} ${call} --url http://${admin}`);
+  const run = (call: string) => dsys(`${family} ${call} --url http://${admin}`, { env: { DSYS_ADMIN_TOKEN: token } });
 
   await db.members.add('n9', await freeAddress());
   await expect.poll(async () => (await run('status')).out, { timeout: 20_000 }).toContain('n9 is invited');

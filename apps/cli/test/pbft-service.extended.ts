@@ -14,11 +14,12 @@ const RECORDS = Number(process.env['DSYS_RECORDS'] ?? 2_000);
 const RECORDS_PER_CALL = RECORDS / Number(process.env['DSYS_SLOTS'] ?? 20);
 const IDS = ['acme', 'bolt', 'corn', 'dune'];
 
+const TOKEN = 'a-token-for-the-admin-api-of-this-test';
 const MEMBER = `
 import { replicate } from '@dsys/pbft/service';
 const [cluster, dir, admin] = process.argv.slice(1);
 await replicate({
-  cluster, dir, admin, accept: () => true, state: new Map(),
+  cluster, dir, admin: { listen: admin, token: '${TOKEN}' }, accept: () => true, state: new Map(),
   log: (level, message, fields) => level === 'error' && console.error(message, fields),
   commands: {
     add(users, count) {
@@ -32,7 +33,7 @@ console.log('started');`;
 type Users = { commands: { add(state: never, count: number): number } };
 
 async function pbft(...args: string[]): Promise<string> {
-  const { code, out, err } = await dsys(['pbft', ...args]);
+  const { code, out, err } = await dsys(['pbft', ...args], { env: { DSYS_ADMIN_TOKEN: TOKEN } });
   if (code !== 0) throw new Error(`dsys pbft ${args.join(' ')} exited with ${code}: ${out}${err}`);
   return out;
 }

@@ -7,6 +7,8 @@ import { dsys } from './dsys.js';
 
 const folder = newFolder('dsys-service-members-');
 const cluster = { name: 'shop', secret: '0123456789abcdef'.repeat(4), log() {} };
+const token = 'a-token-for-the-admin-api-of-this-test';
+const withToken = { env: { DSYS_ADMIN_TOKEN: token } };
 const freeAddress = async () => `127.0.0.1:${await freePort()}`;
 
 describe.each([
@@ -23,7 +25,7 @@ describe.each([
       dir: `${folder}/${family}-${disks++}`,
       members: { ...others, [id]: address },
       create: id === 'n1' ? 'if-all-empty' : 'never',
-      admin,
+      admin: { listen: admin, token },
       // A busy machine must not move the leadership during a command.
       nodeOptions: { electionTimeoutMs: { min: 1_500, max: 3_000 } },
       signal: stop.signal,
@@ -34,7 +36,12 @@ describe.each([
       stop.abort();
       await (await started.catch(() => null))?.close();
     });
-    return { started, address, admin, run: (call: string) => dsys(`${family} ${call} --url http://${admin}`) };
+    return {
+      started,
+      address,
+      admin,
+      run: (call: string) => dsys(`${family} ${call} --url http://${admin}`, withToken),
+    };
   }
 
   test('status shows what a new node waits for, and add returns once it has joined', async () => {
@@ -60,7 +67,7 @@ describe.each([
     expect(await n1.run(`add n2=${n2.address} n3=${n3.address}`)).toMatchObject({ code: 0 });
     await (await n3.started).close();
     const run = (call: string) =>
-      dsys(`${family} ${call} --yes --url ${[n1, n2, n4].map(({ admin }) => `http://${admin}`)}`);
+      dsys(`${family} ${call} --yes --url ${[n1, n2, n4].map(({ admin }) => `http://${admin}`)}`, withToken);
     expect(await run(`replace n3 n4=${n4.address}`)).toMatchObject({ code: 0 });
     expect((await run(`replace n2 n2=${n2.address}`)).err).toContain('n2 is running with its current disk');
     const members = async () => (await db.members.list()).map(({ id, state }) => `${id} ${state}`);
@@ -78,7 +85,8 @@ describe.each([
       .poll(() => db.health().warnings.map(({ code }) => code), { timeout: 60_000 })
       .toContain('removal-pending');
 
-    const run = (call: string) => dsys(`${family} ${call} --yes --url http://${n1.admin},http://${n2.admin}`);
+    const run = (call: string) =>
+      dsys(`${family} ${call} --yes --url http://${n1.admin},http://${n2.admin}`, withToken);
     expect(await run(`add n1=${n1.address}`)).toMatchObject({
       code: 0,
       out: expect.stringContaining('0 nodes of 2'),

@@ -12,7 +12,7 @@
  *
  * Environment: CLUSTER is the cluster name. DISK is the incarnation of a replacement disk. LISTEN=0.0.0.0 binds to all
  * interfaces. TLS=FOLDER enables mutual TLS for peers and the admin API (`FOLDER/n1.crt`, `n1.key`, `ca.crt`). Without
- * TLS, the admin API is only reachable locally.
+ * TLS, all addresses must be on loopback.
  */
 import { readFileSync } from 'node:fs';
 import { createServer as createHttp, type Server } from 'node:http';
@@ -69,7 +69,7 @@ const endings = [clients, operators].map(endingOf);
 process.once('SIGTERM', () => void shutDown());
 process.once('SIGINT', () => void shutDown());
 await listening(clients, port + 1000, host);
-await listening(operators, port + 2000, tls === null ? '127.0.0.1' : host);
+await listening(operators, port + 2000, host);
 console.log(`${id} is up`);
 
 /** Shuts down gracefully: transfers leadership, finishes in-flight requests, then closes the storage. */

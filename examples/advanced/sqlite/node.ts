@@ -11,7 +11,8 @@ import { SQLITE_VERSION } from './sqlite.js';
 import { type Sql, SqliteMachine } from './state-machine.js';
 import { Store } from './store.js';
 
-const { CLUSTER = 'orders', NODE_ID, MEMBERS, DATA_DIR, HTTP_PORT, ADMIN, CLUSTER_SECRET, ADD_MEMBERS } = process.env;
+const { CLUSTER = 'orders', NODE_ID, MEMBERS, DATA_DIR, HTTP_PORT, ADMIN, ADD_MEMBERS } = process.env;
+const { CLUSTER_SECRET, DSYS_ADMIN_TOKEN } = process.env;
 
 const MAX_CONNECTIONS = 2_048;
 const MIN_OPEN_FILES = 128;
@@ -89,7 +90,7 @@ try {
     dir,
     stateMachine,
     secret: CLUSTER_SECRET,
-    admin: ADMIN,
+    admin: ADMIN && { listen: ADMIN, ...(DSYS_ADMIN_TOKEN && { token: DSYS_ADMIN_TOKEN }) },
     signal,
   });
   resources.push(member);

@@ -24,7 +24,9 @@ async function registers() {
 
 async function post(node: MultiPaxosNode | CasRegister, body: object) {
   const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  const response = await cluster.during(operatorHandler(node)(new Request('http://n/members', init)));
+  const response = await cluster.during(
+    operatorHandler(node, { insecure: true })(new Request('http://n/members', init)),
+  );
   return { status: response.status, ...((await response.json()) as object) };
 }
 

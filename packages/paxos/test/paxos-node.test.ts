@@ -141,7 +141,7 @@ describe('a decision', () => {
 
 test('the admin API reports the decision, warnings and health', async () => {
   const node = await begin({ ...partsOf('n1'), acceptors: ['n1'] });
-  const ask = operatorHandler(node);
+  const ask = operatorHandler(node, { insecure: true });
   await node.propose(bytes('a'));
   const status = await (await ask(new Request('http://localhost/paxos/status'))).json();
   expect(status).toMatchObject({

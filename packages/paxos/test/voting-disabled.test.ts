@@ -23,7 +23,7 @@ test.each([
   const event = await new Promise((resolve) => node.on('votingDisabled', resolve));
   expect(event).toEqual({ type: 'votingDisabled', reason: 'replaced' });
 
-  const response = await operatorHandler(node)(new Request('http://localhost/status'));
+  const response = await operatorHandler(node, { insecure: true })(new Request('http://localhost/status'));
   expect(await response.json()).toMatchObject({ isVoter: false });
 });
 

@@ -33,7 +33,7 @@ test('all transports and clients share one lookup of a name, and their messages 
   const names = mockLookup(() => failure);
   const address = `stopped.test:${await freePort()}`;
 
-  const handshake = { clusterId: 'shop', incarnation: 1, boot: 1, protocol: { min: 1, max: 1 } };
+  const handshake = { clusterId: 'shop', incarnation: 1, boot: 1, protocol: { min: 1, max: 1 }, insecure: true };
   const peer = await openTcp({ ...handshake, self: 'n1', listen: null, peers: new Map([['n2', address]]) });
   const stream = dialPorts({ self: 'app' }, { usesCertificates: true } as never);
   stream.setPeers(new Map([['n2', `n2@${address}`]]));

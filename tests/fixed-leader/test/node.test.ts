@@ -43,7 +43,7 @@ test('a follower that lost its disk rejoins and catches up', async () => {
   await vi.waitFor(() => expect(words.get('n3')).toEqual(['a', 'b', 'c', 'd', 'e']), 30_000);
   expect(await leader!.read()).toMatchObject({ outcome: 'readable' });
 
-  const status = await handlerFor(again.routes())(new Request('http://n3/status'));
+  const status = await handlerFor(again.routes(), { insecure: true })(new Request('http://n3/status'));
   expect(await status.json()).toMatchObject({ id: 'n3' });
   await Promise.all([leader, n2, again].map((node) => node!.close()));
 });

@@ -13,6 +13,23 @@ export const REMOVED_NAMES: readonly RegExp[] = [
 
 /** The frozen programs that need an upgrade step. It is applied when they are unpacked. */
 export const UPGRADE_STEPS: Readonly<Record<string, readonly [before: RegExp, after: string]>> = {
+  'compiled/packages-paxos-src-operator-routes-83.ts': [
+    /operatorHandler\(node\)/,
+    'operatorHandler(node, { insecure: true })',
+  ],
+  'compiled/packages-pbft-src-operator-routes-99.ts': [
+    /operatorHandler\(node\)/,
+    'operatorHandler(node, { insecure: true })',
+  ],
+  'compiled/packages-quorum-src-operator-routes-113.ts': [
+    /operatorHandler\(node\)/,
+    'operatorHandler(node, { insecure: true })',
+  ],
+  'compiled/packages-raft-src-operator-routes-51.ts': [
+    /operatorHandler\(node\)/,
+    'operatorHandler(node, { insecure: true })',
+  ],
+  'compiled/packages-core-src-operator-web-25.ts': [/allowedHosts: \[\]/, 'allowedHosts: [], insecure: true'],
   'compiled/apps-docs-guide-how-a-protocol-runs-103.ts': [/^ *tolerateLastingFaults: true,.*\n/m, ''],
   'pages/packages-codec-src-option-names-48.ts': [
     /{ waitMs: 50 }, { timeoutMs: true, waitMs: 'timeoutMs' }/,

@@ -81,9 +81,14 @@ test('over TCP, a wrong layout is refused, and only matching backups open', { ti
   } as const;
   const dirOf = (name: string, shard: number) => join(root, `${name}-${shard}`);
   const start = (name: string, shard: number, more = {}) =>
-    replicateShard(bank, { ...member, name, shard, dir: dirOf(name, shard), admin: admins[shard], ...more }).then(
-      track,
-    );
+    replicateShard(bank, {
+      ...member,
+      name,
+      shard,
+      dir: dirOf(name, shard),
+      admin: { listen: admins[shard], token: secretOf('admin') },
+      ...more,
+    }).then(track);
   const connect = (name: string, more = {}) =>
     connectSharded(bank, { ...common, name, secret: member.clientSecret, ...more }).then(track);
   const restore = async (name: string, backups: Uint8Array[][]) => {
@@ -122,7 +127,8 @@ test('over TCP, a wrong layout is refused, and only matching backups open', { ti
   await expect(restore('swapped', monday.toReversed())).rejects.toThrow(/belongs to shard 1 of 2/);
   const mixed = await restore('mixed', [monday[0]!, tuesday[1]!]);
   for (const key of ['ada', 'bob']) await expect(mixed.at(key).balances()).rejects.toThrow(/does not match/);
-  const adminStatus = async () => (await fetch(`http://${admins[0]}/status`)).json();
+  const headers = { authorization: `Bearer ${secretOf('admin')}` };
+  const adminStatus = async () => (await fetch(`http://${admins[0]}/status`, { headers })).json();
   await expect.poll(adminStatus, { timeout: 60_000 }).toMatchObject({
     service: { shard: { state: 'inconsistent' } },
     health: { warnings: expect.arrayContaining([expect.objectContaining({ code: 'shard-inconsistent' })]) },

@@ -48,7 +48,7 @@ describe('a service over TCP', () => {
   test('the port answers probes without credentials, and survives garbage', async () => {
     const { members, spare, start } = await setup();
     const status = async (path: string) => (await fetch(`http://${members.n1}${path}`)).status;
-    const first = start('n1', { admin: spare[0] });
+    const first = start('n1', { admin: { listen: spare[0], token: secretOf('admin') } });
     await expect.poll(() => status('/live').catch(() => 0), { timeout: 300_000 }).toBe(200);
     expect([await status('/ready'), await status('/status')]).toEqual([503, 404]);
     await Promise.all([first, start('n2'), start('n3')]);
@@ -57,7 +57,8 @@ describe('a service over TCP', () => {
       await new Promise((resolve) => socket.resume().end(garbage).on('close', resolve));
     }
     await expect.poll(() => status('/ready'), { timeout: 300_000 }).toBe(200);
-    expect(await (await fetch(`http://${spare[0]}/status`)).json()).toMatchObject({ cluster: 'shop' });
+    const headers = { authorization: `Bearer ${secretOf('admin')}` };
+    expect(await (await fetch(`http://${spare[0]}/status`, { headers })).json()).toMatchObject({ cluster: 'shop' });
   });
 
   test('a secret is rotated by rolling restarts', async () => {

@@ -114,9 +114,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       urls.map(async (url): Promise<Found<S>> => {
         try {
           const answer = await this.ask(url, 'status');
-          if (answer.httpStatus === 403 && this.token !== null) {
-            throw new Error('the server refused access (HTTP 403): if this is the metrics token, pass the admin token');
-          }
+          if (answer.httpStatus === 403) throw new Error(`the server refused access (HTTP 403): ${refusalIn(answer)}`);
 
           const status = answer as unknown as S;
           if (!this.kinds.includes(status.kind)) return { url, status: null, problem: unexpectedKindText(status.kind) };
@@ -233,6 +231,12 @@ function parseAnswer(text: string, httpStatus: number): unknown {
 
   const reason = answer.reasons?.[0]?.detail;
   throw new Error(typeof reason === 'string' ? `starting: ${reason.replace(/\p{C}/gu, ' ')}` : 'starting');
+}
+
+/** Returns the server's explanation of a 403, without the characters that could control a terminal. */
+function refusalIn(answer: object): string {
+  const { message } = answer as { readonly message?: unknown };
+  return typeof message === 'string' ? message.replace(/\p{C}/gu, ' ') : 'it gave no reason';
 }
 
 /** Kinds of node whose command family has a different name. */

@@ -1,6 +1,6 @@
 /**
- * Access control for the admin API: the host check, then the bearer token. Without a token, requests from web pages are
- * refused. A token makes that unnecessary, because a browser never adds it by itself. The probes are exempt.
+ * Access control for the admin API: the host check, then the bearer token. Without a token, requests from web pages and
+ * from unknown callers on other machines are refused. A browser never adds a token by itself. The probes are exempt.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../protocol/options-or-index.js';
@@ -23,7 +23,7 @@ export interface AdminOptions {
    * 401. It has at least 16 characters, such as the output of `openssl rand -hex 32`. An explicit `undefined` throws, so
    * that an unset environment variable cannot disable authentication.
    *
-   * @defaultValue none: requests are not authenticated, and those from web pages get status 403
+   * @defaultValue none: requests from web pages get status 403, as do those beyond loopback without a client certificate
    */
   readonly token?: string;
   /**
@@ -33,26 +33,45 @@ export interface AdminOptions {
    * @defaultValue none: `/metrics` requires `token`
    */
   readonly metricsToken?: string | undefined;
+  /**
+   * Whether to serve requests without `token` on any address. Set it only if your server authenticates the callers, or
+   * strangers cannot reach it, because any caller can download all data and change the membership.
+   *
+   * @defaultValue `false`
+   */
+  readonly insecure?: boolean;
 }
 
+/** The options that a service's `admin` also has. */
 export const ADMIN_OPTION_NAMES = { allowedHosts: true, token: true, metricsToken: true } as const;
 
-/** Returns the response to a request that may not be served, or null. `host` is null if it need not be checked. */
-type AccessCheck = (
-  request: Pick<AdminRequest, 'method' | 'path'>,
-  host: string | null,
-  authorization: string | null,
-  browser: BrowserHeaders,
-) => Reply | null;
+/** What the server knows about the origin of a request. */
+interface Caller {
+  /** The `Host` header, or null if it need not be checked. */
+  readonly host: string | null;
+  readonly authorization: string | null;
+  readonly browser: BrowserHeaders;
+  /** Whether the caller is on this machine, or has a verified client certificate. */
+  readonly isTrusted: boolean;
+}
+
+/** Returns the response to a request that may not be served, or null. */
+type AccessCheck = (request: Pick<AdminRequest, 'method' | 'path'>, caller: Caller) => Reply | null;
+
+const UNTRUSTED =
+  'Beyond loopback, this server requires the token option or client certificates (or insecure: true on a trusted network).';
 
 /** Validates the options. An unknown one throws, because a misspelled `token` would leave the API open. */
 export function createAccessCheck(caller: string, given: AdminOptions): AccessCheck {
-  const options = optionsOrIndex(caller, given, ADMIN_OPTION_NAMES);
+  const options = optionsOrIndex(caller, given, { ...ADMIN_OPTION_NAMES, insecure: true });
+  const { insecure = false } = options;
+  if (typeof insecure !== 'boolean') throw wrongType('insecure', 'a boolean', insecure);
+
   const isAllowed = createHostCheck(options.allowedHosts);
   const isAuthorized = 'token' in options ? createTokenCheck(options.token) : null;
   const isScraper = createScraperCheck(options);
 
-  return ({ method, path }, host, authorization, browser) => {
+  return ({ method, path }, { host, authorization, browser, isTrusted }) => {
     if (host !== null && !isAllowed(host)) {
       return problem(
         421,
@@ -60,6 +79,7 @@ export function createAccessCheck(caller: string, given: AdminOptions): AccessCh
       );
     }
     if (isAuthorized === null) {
+      if (!isTrusted && !insecure) return problem(403, UNTRUSTED);
       return isFromWebPage(browser)
         ? problem(403, 'This server does not accept requests from web pages, unless the token option is set.')
         : null;
@@ -98,9 +118,9 @@ export function configurable<T extends object>(
   create: (options: AdminOptions) => T,
 ): T {
   // Read by name, because a spread would drop an inherited token.
-  const { token, metricsToken } = options;
+  const { token, metricsToken, insecure = false } = options;
   const recreate = (changed: AdminOptions): T =>
-    create(token === undefined ? changed : { ...changed, token, metricsToken });
+    create(token === undefined ? { ...changed, insecure } : { ...changed, token, metricsToken });
   return Object.defineProperty(serve, RECREATE, { value: recreate });
 }
 
@@ -109,7 +129,7 @@ export function configurable<T extends object>(
  * addresses. It has the same effect as the `allowedHosts` option.
  *
  * @param serve - The result of a protocol's `operatorListener` or `operatorHandler`, or of `listenerFor` or `handlerFor`.
- * @param allowedHosts - See {@link AdminOptions.allowedHosts}. Replaces the previous list. Tokens stay in effect.
+ * @param allowedHosts - See {@link AdminOptions.allowedHosts}. Replaces the previous list. The other options stay in effect.
  * @throws TypeError if `serve` is any other value.
  * @throws RangeError if a name has a scheme, port or wildcard.
  * @typeParam T - The type of the listener or handler.

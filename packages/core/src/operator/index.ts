@@ -2,7 +2,7 @@
  * A small HTTP framework for a node's admin API. It routes requests, limits and validates their bodies, and formats
  * responses. Each protocol supplies its routes, as `@dsys/raft/operator` does.
  *
- * Requests are not authenticated unless the `token` option is set or the server requires client certificates.
+ * Beyond loopback, a request needs the `token` or a client certificate, unless `insecure` is set.
  *
  * @module
  */

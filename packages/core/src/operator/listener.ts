@@ -16,7 +16,7 @@ export interface IncomingRequest extends AsyncIterable<Uint8Array> {
     readonly origin?: string | undefined;
     readonly 'sec-fetch-site'?: string | readonly string[] | undefined;
   };
-  /** The connection. Its `localAddress` and `encrypted` properties determine whether the `Host` header is checked. */
+  /** The connection. Its `localAddress`, `encrypted` and `authorized` properties determine which checks apply. */
   readonly socket?: unknown;
 }
 
@@ -43,7 +43,8 @@ export interface OutgoingReply {
  *
  * On a plaintext loopback connection, the `Host` header must be `localhost`, an IP address or one of `allowedHosts`.
  * Other requests get status 421, except for the `live` and `ready` probes. This prevents DNS rebinding attacks.
- * Set `token` to authenticate requests. Without it, requests from web pages get status 403.
+ * Set `token` to authenticate requests. Without it, requests from web pages get status 403, and so do requests beyond
+ * loopback, unless the server has verified a client certificate or `insecure` is set.
  *
  * @example
  * ```ts
@@ -69,8 +70,13 @@ export function listenerFor(
     const contentType = headers['content-type'] ?? null;
 
     // Browsers always send Host, so a request without it does not come from a web page.
-    const host = isPlaintextLoopback(request) ? (headers.host ?? null) : null;
-    const denial = checkAccess({ method, path }, host, headers.authorization ?? null, headers);
+    const socket = (request.socket ?? {}) as Connection;
+    const host = isPlaintextLoopback(socket) ? (headers.host ?? null) : null;
+    const { authorization = null } = headers;
+    const denial = checkAccess(
+      { method, path },
+      { host, authorization, browser: headers, isTrusted: isTrusted(socket) },
+    );
     void replyTo(routes, { method, path, contentType, body: request, signal: left.signal }, denial)
       .then((reply) => send(reply, response, left.signal))
       // Abort the connection, so that a partial response cannot look complete.
@@ -80,13 +86,21 @@ export function listenerFor(
   return configurable(listener, options, (changed) => listenerFor(routes, changed));
 }
 
-function isPlaintextLoopback({ socket }: IncomingRequest): boolean {
-  if (typeof socket !== 'object' || socket === null) return false;
-  const { localAddress, encrypted, destroyed } = socket as {
-    readonly localAddress?: string;
-    readonly encrypted?: boolean;
-    readonly destroyed?: boolean;
-  };
+/** The part of a `net.Socket` or `tls.TLSSocket` that is used here. */
+interface Connection {
+  readonly localAddress?: string;
+  readonly encrypted?: boolean;
+  readonly authorized?: boolean;
+  readonly destroyed?: boolean;
+}
+
+/** An open socket without an address is a Unix domain socket. A closed one may have had any address. */
+function isTrusted({ localAddress, authorized, destroyed }: Connection): boolean {
+  if (authorized === true) return true;
+  return localAddress === undefined ? destroyed === false : isLoopbackAddress(localAddress);
+}
+
+function isPlaintextLoopback({ localAddress, encrypted, destroyed }: Connection): boolean {
   if (encrypted === true) return false;
   // Asynchronous middleware can pass on a request after its socket has closed, when the address is no longer known.
   return localAddress === undefined ? destroyed === true : isLoopbackAddress(localAddress);

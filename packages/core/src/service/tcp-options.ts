@@ -32,7 +32,7 @@ export interface SecurityOptions {
 }
 
 /** The address and access rules of the admin API. */
-export interface AdminServerOptions extends AdminOptions {
+export interface AdminServerOptions extends Omit<AdminOptions, 'insecure'> {
   /**
    * The address to bind and listen on, as `host:port`. An address other than loopback requires `token`, and should be
    * on a private network.
@@ -68,7 +68,8 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
    */
   readonly memberNames?: string | readonly string[] | undefined;
   /**
-   * Address of the HTTP admin API that the `dsys` command uses, such as `'127.0.0.1:9101'`.
+   * Address of the HTTP admin API that the `dsys` command uses, such as `{ listen: '127.0.0.1:9101', token }`. With
+   * `secret` or `tls`, and on PBFT, it serves only probes and metrics unless it has a `token`.
    *
    * @defaultValue none
    */

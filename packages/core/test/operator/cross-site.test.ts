@@ -27,6 +27,6 @@ test.each<[string, Record<string, string>, AdminOptions, number]>([
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   const request = new Request(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${route}`, { headers });
-  const responses = [await fetch(request), await handlerFor(routes, options)(request)];
+  const responses = [await fetch(request), await handlerFor(routes, { insecure: true, ...options })(request)];
   expect(responses.map((response) => response.status)).toEqual([status, status]);
 });

@@ -61,10 +61,24 @@ describe('listenerFor', () => {
     [{ localAddress: '127.0.1.1' }, 421],
     [{ destroyed: true }, 421],
     [{ localAddress: '127.0.0.1', encrypted: true }, 200],
-    [{ localAddress: '192.0.2.7' }, 200],
+    [{ localAddress: '192.0.2.7', encrypted: true, authorized: true }, 200],
     [{ destroyed: false }, 200], // a Unix domain socket
   ])('a foreign host on the socket %j gets status %i', async (socket, status) => {
     expect(await statusOf(listener, 'site.example', socket)).toBe(status);
+  });
+
+  test.each([
+    [{ localAddress: '192.0.2.7' }],
+    [{ localAddress: '::ffff:192.0.2.7' }],
+    [{ localAddress: '192.0.2.7', encrypted: true, authorized: false }],
+    [{ destroyed: true }],
+    [null],
+  ])('without a token, the socket %j gets only the probes, unless insecure is set', async (socket) => {
+    const insecure = withAllowedHosts(listenerFor(routes, { insecure: true }), []);
+    expect(await statusOf(listener, 'localhost', socket)).toBe(403);
+    expect(await statusOf(withAllowedHosts(listener, []), 'localhost', socket)).toBe(403);
+    expect(await statusOf(listener, 'localhost', socket, '/ready')).toBe(200);
+    expect(await statusOf(insecure, 'localhost', socket)).toBe(200);
   });
 
   test('exempts only the probes', async () => {
@@ -88,8 +102,19 @@ describe('listenerFor', () => {
   );
 });
 
+test.each([undefined, {}, { allowedHosts: [] }, { insecure: false }])(
+  'handlerFor throws for the options %j',
+  (options) => {
+    expect(() => handlerFor(routes, options)).toThrow('token must be set');
+  },
+);
+
+test('insecure must be a boolean, because the text "false" would be true', () => {
+  expect(() => listenerFor(routes, { insecure: 'false' })).toThrow('insecure must be a boolean');
+});
+
 test('handlerFor checks the host of plaintext requests if allowedHosts is set', async () => {
-  const unchecked = handlerFor(routes);
+  const unchecked = handlerFor(routes, { insecure: true });
   expect((await unchecked(new Request('http://site.example/backup'))).status).toBe(200);
   const handler = withAllowedHosts(unchecked, ['admin.example']);
   const expected = {

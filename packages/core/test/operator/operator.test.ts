@@ -2,21 +2,24 @@ import { BadRequest, handlerFor, jsonOf, jsonReply, listenerFor, outcomeReply, p
 import { describe, expect, test } from 'vitest';
 
 const node = { health: () => ({ live: true, ready: false, reasons: ['no-leader'] }) };
-const handler = handlerFor({
-  ...probes(node),
-  name: {
-    POST: async (question) => {
-      const { name } = await jsonOf(question, ['name']);
-      if (typeof name !== 'string') throw new BadRequest(422, 'name must be text');
-      return outcomeReply({ outcome: name }, ['named']);
+const handler = handlerFor(
+  {
+    ...probes(node),
+    name: {
+      POST: async (question) => {
+        const { name } = await jsonOf(question, ['name']);
+        if (typeof name !== 'string') throw new BadRequest(422, 'name must be text');
+        return outcomeReply({ outcome: name }, ['named']);
+      },
+    },
+    ended: {
+      GET: () => {
+        throw new Error('node n1 is closed');
+      },
     },
   },
-  ended: {
-    GET: () => {
-      throw new Error('node n1 is closed');
-    },
-  },
-});
+  { insecure: true },
+);
 
 async function ask(path: string, body?: string, type = 'application/json') {
   const init = body === undefined ? {} : { method: 'POST', headers: { 'content-type': type }, body };
@@ -74,7 +77,8 @@ test('a response that fails midway aborts the connection, and never looks comple
       on: () => undefined,
       off: () => undefined,
     };
-    const request = { method: 'GET', url: '/file', headers: {}, async *[Symbol.asyncIterator]() {} };
+    const socket = { localAddress: '127.0.0.1' };
+    const request = { method: 'GET', url: '/file', headers: {}, socket, async *[Symbol.asyncIterator]() {} };
     listenerFor({ file: { GET: () => ({ ...jsonReply(200, {}), body }) } })(request, response);
   });
   await ended;

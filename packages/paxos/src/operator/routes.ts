@@ -78,7 +78,7 @@ export function operatorListener(
  * Returns a Fetch API handler with the same routes as {@link operatorListener}, for Deno, Bun, workers and Node.js
  * frameworks. The handler never rejects.
  *
- * @param options - `token` requires a bearer token, and `allowedHosts` lists the host names of proxies.
+ * @param options - It must have `token`, or `insecure` if strangers cannot reach the server.
  * @example
  * ```ts
  * import type { PaxosNode } from '@dsys/paxos/driver';
@@ -86,20 +86,14 @@ export function operatorListener(
  *
  * declare const node: PaxosNode;
  *
- * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * const token = crypto.randomUUID();
+ * const request = new Request('http://localhost/status', { headers: { authorization: `Bearer ${token}` } });
+ * const response = await operatorHandler(node, { token })(request);
  * ```
  */
 export function operatorHandler(
   node: PaxosNode | MultiPaxosNode | CasRegister,
-  options?: AdminOptions,
-): (request: Request) => Promise<Response>;
-/** The same without options, for use as a callback: `nodes.map(operatorHandler)`. */
-export function operatorHandler(
-  node: PaxosNode | MultiPaxosNode | CasRegister,
-): (request: Request) => Promise<Response>;
-export function operatorHandler(
-  node: PaxosNode | MultiPaxosNode | CasRegister,
-  options: AdminOptions = {},
+  options: AdminOptions,
 ): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node), options);
 }

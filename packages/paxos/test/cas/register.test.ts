@@ -103,7 +103,7 @@ test('a tombstone is collected once all nodes have accepted it', async () => {
 
 test('the admin API reports status and health', async () => {
   const node = await begin({ ...partsOf('n1'), members: [{ id: 'n1' }] });
-  const ask = operatorHandler(node);
+  const ask = operatorHandler(node, { insecure: true });
   await node.set('a', bytes('1'));
   const status = await (await ask(new Request('http://localhost/status'))).json();
   expect(status).toMatchObject({
@@ -358,7 +358,7 @@ describe('membership changes', () => {
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify(body),
       });
-      const response = await operatorHandler(node)(request);
+      const response = await operatorHandler(node, { insecure: true })(request);
       return [response.status, ((await response.json()) as { outcome?: string }).outcome];
     };
     const from = node.status().members;

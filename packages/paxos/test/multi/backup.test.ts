@@ -90,7 +90,7 @@ test('the admin API takes backups and changes the membership', async () => {
       body: JSON.stringify(body),
       headers: { 'content-type': 'application/json' },
     };
-    return cluster.during(operatorHandler(leader)(new Request(`http://n/${what}`, init)));
+    return cluster.during(operatorHandler(leader, { insecure: true })(new Request(`http://n/${what}`, init)));
   };
   const file = new Uint8Array(await cluster.during((await ask('backup')).arrayBuffer()));
   expect((await openLogBackup(inChunks(file))).snapshot.index).toBe(1);

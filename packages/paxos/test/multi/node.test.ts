@@ -204,7 +204,7 @@ test('the admin API transfers leadership to the given node', async () => {
     headers: { 'content-type': 'application/json' },
     body,
   });
-  const response = await cluster.during(operatorHandler(leader)(request));
+  const response = await cluster.during(operatorHandler(leader, { insecure: true })(request));
   expect([response.status, await response.json()]).toEqual([200, { outcome: 'transferred', to: follower.id }]);
   expect(await cluster.leader()).toBe(follower);
 });
@@ -213,7 +213,8 @@ test('the admin API reports replication progress', async () => {
   await cluster.all();
   const leader = await cluster.leader();
   await cluster.during(leader.propose(bytesOf('a')));
-  const ask = async (what: string) => (await operatorHandler(leader)(new Request(`http://n/${what}`))).json();
+  const ask = async (what: string) =>
+    (await operatorHandler(leader, { insecure: true })(new Request(`http://n/${what}`))).json();
   expect(await ask('status')).toMatchObject({
     kind: 'dsys-multi-paxos-status',
     role: 'leader',

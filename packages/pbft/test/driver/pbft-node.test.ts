@@ -169,7 +169,7 @@ const timer = (ms: number, call: () => void) => {
 test('the admin API reports the view and health of a replica', async () => {
   const c = cluster();
   const node = await c.start('n1');
-  const get = operatorHandler(node);
+  const get = operatorHandler(node, { insecure: true });
   const status = await (await get(new Request('http://localhost/pbft/status'))).json();
   expect(status).toMatchObject({
     kind: 'dsys-pbft-status',

@@ -250,7 +250,7 @@ describe('given a history', () => {
 test('the admin API serves the history, orders approved changes and rejects malformed ones', {
   tags: 'extended',
 }, async () => {
-  const handler = operatorHandler((await running()).nodes.get('n1')!);
+  const handler = operatorHandler((await running()).nodes.get('n1')!, { insecure: true });
   const post = async (body: unknown) => {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
     return (await handler(new Request('http://localhost/reconfigure', init))).status;

@@ -117,6 +117,7 @@ describeWith([OPENSSL], 'a service over TCP', () => {
     }
     expect(await db.call.add()).toBe(1);
     expect(await (await fetch(`http://${admin}/metrics`)).text()).toContain('dsys_pbft_executed');
+    expect((await fetch(`http://${admin}/backup`)).status).toBe(403);
     expect((await fetch(`http://${addresses[0]}/live`)).status).toBe(200);
     for (const [, each] of all) {
       await Promise.all([each.close(), each[Symbol.asyncDispose]()]);

@@ -105,21 +105,20 @@ export function operatorListener(
  * Returns a Fetch API handler with the same routes as {@link operatorListener}, for Deno, Bun, workers and Node.js
  * frameworks. The handler never rejects.
  *
- * @param options - `token` requires a bearer token, and `allowedHosts` lists the host names of proxies.
+ * @param options - It must have `token`, or `insecure` if strangers cannot reach the server.
  * @example
  * ```ts
  * import type { QuorumNode } from '@dsys/quorum/driver';
  * import { operatorHandler } from '@dsys/quorum/operator';
  *
  * declare const node: QuorumNode;
- * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * const token = crypto.randomUUID();
+ * const request = new Request('http://localhost/status', { headers: { authorization: `Bearer ${token}` } });
+ * const response = await operatorHandler(node, { token })(request);
  * console.log(await response.json());
  * ```
  */
-export function operatorHandler(node: QuorumNode, options?: AdminOptions): (request: Request) => Promise<Response>;
-/** The same without options, for use as a callback: `nodes.map(operatorHandler)`. */
-export function operatorHandler(node: QuorumNode): (request: Request) => Promise<Response>;
-export function operatorHandler(node: QuorumNode, options: AdminOptions = {}): (request: Request) => Promise<Response> {
+export function operatorHandler(node: QuorumNode, options: AdminOptions): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node), options);
 }
 

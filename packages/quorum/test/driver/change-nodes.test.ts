@@ -48,7 +48,9 @@ test('replacing a node under load loses no write', async () => {
     const { values } = await d.get(`key ${i % 50}`, { r: 3 });
     expect(values.map((value) => Number(new TextDecoder().decode(value)))).toContain(i);
   }
-  const status = await (await operatorHandler(d)(new Request('http://localhost/quorum/status'))).json();
+  const status = await (
+    await operatorHandler(d, { insecure: true })(new Request('http://localhost/quorum/status'))
+  ).json();
   expect(status.ring).toMatchObject({ version: 2, nodes: ['n2', 'n3', 'n4'], next: null, step: 'rest', conflicts: [] });
 });
 
@@ -58,7 +60,7 @@ test('the admin API changes the membership', async () => {
   const ask = async (body) => {
     const headers = { 'content-type': 'application/json' };
     const request = new Request('http://localhost/nodes', { method: 'POST', headers, body: JSON.stringify(body) });
-    const response = await operatorHandler(node)(request);
+    const response = await operatorHandler(node, { insecure: true })(request);
     return [response.status, (await response.json()).outcome];
   };
   expect(await ask({ nodes: [{ id: 'n1' }, { id: 'n2' }] })).toEqual([200, 'changed']);

@@ -120,7 +120,8 @@ test('the probes and the admin API respond, and start-up mistakes name their cau
     expect(open(id, more)).rejects.toMatchObject(failure('StartupFailed', code, text));
   const [, n2] = await Promise.all([open('n1', { admin }), open('n2')]);
   expect((await fetch(`http://${first}/ready`)).status).toBe(200);
-  expect(await (await fetch(`http://${admin}/status`)).text()).toContain('shop');
+  expect(await (await fetch(`http://${admin}/metrics`)).text()).toContain('dsys_');
+  expect((await fetch(`http://${admin}/backup`)).status).toBe(403);
 
   const other = { dir: join(root, 'other') };
   await fails('n1', other, 'address-in-use', 'choose another port in members or listen');

@@ -48,21 +48,20 @@ export function operatorListener(
  * Returns a Fetch API handler that serves the admin API, for Deno, Bun, workers and Node.js frameworks. The handler
  * never rejects.
  *
- * @param options - `token` requires a bearer token, and `allowedHosts` lists the host names of proxies.
+ * @param options - It must have `token`, or `insecure` if strangers cannot reach the server.
  * @example
  * ```ts
  * import type { RaftNode } from '@dsys/raft/driver';
  * import { operatorHandler } from '@dsys/raft/operator';
  *
  * declare const node: RaftNode;
- * const response = await operatorHandler(node)(new Request('http://localhost/status'));
+ * const token = crypto.randomUUID();
+ * const request = new Request('http://localhost/status', { headers: { authorization: `Bearer ${token}` } });
+ * const response = await operatorHandler(node, { token })(request);
  * console.log(await response.json());
  * ```
  */
-export function operatorHandler(node: RaftNode, options?: AdminOptions): (request: Request) => Promise<Response>;
-/** The same without options, for use as a callback: `nodes.map(operatorHandler)`. */
-export function operatorHandler(node: RaftNode): (request: Request) => Promise<Response>;
-export function operatorHandler(node: RaftNode, options: AdminOptions = {}): (request: Request) => Promise<Response> {
+export function operatorHandler(node: RaftNode, options: AdminOptions): (request: Request) => Promise<Response> {
   return handlerFor(routesOf(node), options);
 }
 

@@ -21,7 +21,9 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 async function ask(node: RaftNode, path: string, body?: unknown, headers: Record<string, string> = JSON_TYPE) {
   const sent = typeof body === 'string' ? body : JSON.stringify(body);
   const init = body === undefined ? {} : { method: 'POST', headers, body: sent };
-  const response = await cluster.during(operatorHandler(node)(new Request(`http://n1/raft/${path}`, init)));
+  const response = await cluster.during(
+    operatorHandler(node, { insecure: true })(new Request(`http://n1/raft/${path}`, init)),
+  );
   return { status: response.status, ...((await response.json()) as Record<string, unknown>) };
 }
 
@@ -53,7 +55,9 @@ describe('queries', () => {
 
   test('backup streams the backup file', async () => {
     await cluster.during(leader.propose(bytesOf('kept')));
-    const response = await cluster.during(operatorHandler(leader)(new Request('http://n1/backup?now')));
+    const response = await cluster.during(
+      operatorHandler(leader, { insecure: true })(new Request('http://n1/backup?now')),
+    );
     const file = new Uint8Array(await response.arrayBuffer());
     expect(response.headers.get('content-length')).toBe(`${file.length}`);
     const backup = await openBackup(

@@ -1,4 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
+import { isLoopbackHost } from '../loopback.js';
 
 /** The address at which a node listens or is reached. */
 export interface Address {
@@ -18,6 +19,13 @@ export function parseAddress(option: string, text: string, { lowestPort }: { rea
     throw outOfRange(option, `host:port or [ipv6]:port, with a port in ${lowestPort}..65535`, text);
   }
   return { host: parts[1] ?? parts[2]!, port };
+}
+
+/** Throws if an address without the protection that `missing` names is not a loopback address. */
+export function requireLoopback(option: string, address: Address, missing: string): void {
+  if (isLoopbackHost(address.host.toLowerCase())) return;
+  const expected = `a loopback address, unless ${missing} is set (or insecure: true on a trusted network)`;
+  throw outOfRange(option, expected, formatAddress(address));
 }
 
 /** Writes an address as text. */

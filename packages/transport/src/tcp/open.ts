@@ -1,7 +1,7 @@
 import { wrongType } from '@dsys/codec';
 import { thisMachine } from '../driver/this-machine.js';
 import type { Machine } from '../piped/machine.js';
-import { parseAddress } from './address.js';
+import { parseAddress, requireLoopback } from './address.js';
 import { TcpTransportImpl } from './context.js';
 import { settingsOf, type TcpOptions } from './settings.js';
 import type { TcpTransport } from './tcp-transport.js';
@@ -12,7 +12,8 @@ import { TlsSide } from './tls.js';
  * when the node is listening; peers may connect later. If listening fails, it rejects with the system error, such as
  * `EADDRINUSE`.
  *
- * @throws RangeError or TypeError with `code: 'bad-option'` if an option is invalid.
+ * @throws RangeError or TypeError with `code: 'bad-option'` if an option is invalid, or an address other than loopback
+ * has neither `tls` nor `insecure`.
  * @example
  * ```ts
  * import { openTcp } from '@dsys/transport/tcp';
@@ -45,6 +46,8 @@ export async function openTcpOn(machine: Machine, options: TcpOptions): Promise<
 
   const address = listen === null ? null : parseAddress('listen', listen, { lowestPort: 0 });
   const policy = tls === undefined ? null : new TlsSide(settings.self, tls);
+  if (address !== null && !policy?.isMutual && !settings.insecure) requireLoopback('listen', address, 'mutual tls');
+
   const transport = new TcpTransportImpl(settings, machine, { tls: policy, listens: address !== null });
   try {
     await transport.begin(address, peers);

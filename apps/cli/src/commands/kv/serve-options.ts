@@ -88,7 +88,7 @@ export const serveOptions = (): Option[] => [
     ),
     new Option(
       '--admin <address>',
-      `address of the admin API for dsys raft; off loopback, it requires ${TOKEN_VARIABLE}; ${METRICS_TOKEN_VARIABLE} allows only /metrics`,
+      `address of the admin API for dsys raft; off loopback or with a secret or --peer-cert, it requires ${TOKEN_VARIABLE}; ${METRICS_TOKEN_VARIABLE} allows only /metrics`,
     ),
   ]),
   ...grouped('Connections between members:', [

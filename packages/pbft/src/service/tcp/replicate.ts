@@ -13,6 +13,7 @@ import {
   listenError,
   listenForAdmin,
   noteFileIn,
+  requiringToken,
 } from '@dsys/core/service-tcp/internal';
 import { acceptClients, Port } from '@dsys/transport/port';
 import { openLog } from '@dsys/wal/file';
@@ -109,7 +110,8 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
   };
 
   try {
-    const admin = options.admin === undefined ? null : await listenForAdmin(options.admin, adminListener);
+    const listenerOf = requiringToken(adminListener, log, id);
+    const admin = options.admin === undefined ? null : await listenForAdmin(options.admin, listenerOf);
     if (admin !== null) opened.push(admin);
     const listen = options.listen ?? defaultListenAddress(address);
     const { port, clientTransport, consents } = await openPort(file, directory, { id, listen, log }, () => member);

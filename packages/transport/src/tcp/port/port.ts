@@ -114,8 +114,9 @@ export class Port {
   }
 
   /** Opens the TCP transport, which accepts its connections through this port. */
-  async openTransport(options: Omit<TcpOptions, 'self' | 'listen' | 'tls'>): Promise<TcpTransport> {
-    const settings = settingsOf({ ...options, self: this.options.self, listen: null });
+  async openTransport(options: Omit<TcpOptions, 'self' | 'listen' | 'tls' | 'insecure'>): Promise<TcpTransport> {
+    // The service has checked its addresses against its own `insecure` option.
+    const settings = settingsOf({ ...options, self: this.options.self, listen: null, insecure: true });
     this.transport = new TcpTransportImpl(settings, thisMachine, { tls: this.peerTls, listens: true });
     await this.transport.begin(null, options.peers);
     return this.transport;
