@@ -1,9 +1,11 @@
+import { maskAddressesIn } from './mask-credentials.js';
+
 /** It also ends a cycle of causes. */
 const MAX_DESCRIBED_ERRORS = 8;
 
 /**
  * Joins the texts of an error, its aggregated errors and its causes, without repeating any. The outer message alone is
- * often just "fetch failed".
+ * often just "fetch failed". A client's error may quote its URL, so credentials are masked.
  *
  * @param read - Returns the text of one thrown value, and the `errors` and `cause` to follow.
  * @internal
@@ -20,5 +22,5 @@ export function describeCauses(
     if (Array.isArray(errors)) queue.push(...errors.slice(0, MAX_DESCRIBED_ERRORS));
     if (cause !== undefined) queue.push(cause);
   }
-  return joined;
+  return maskAddressesIn(joined);
 }

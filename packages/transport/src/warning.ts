@@ -11,7 +11,7 @@ export interface UnreachablePeer {
   readonly kind: 'unreachable';
   /** The unreachable peer. */
   readonly peer: NodeId;
-  /** The dialed address, or an empty string if the transport has no addresses. */
+  /** The dialed address with its credentials masked, or an empty string if the transport has no addresses. */
   readonly address: string;
   /** Reason for the latest failed attempt, from the transport's list of reasons. */
   readonly reason: string;

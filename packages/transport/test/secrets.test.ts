@@ -1,34 +1,29 @@
 import { inspect } from 'node:util';
-import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { brokerErrorText } from '../src/nats/broker-error.js';
 import { openNats } from '../src/nats/index.js';
-import { addressText, errorText } from '../src/secrets.js';
+import { TransportStats } from '../src/stats.js';
 import { openWebSocket } from '../src/websocket/index.js';
 
 test.each([
-  ['cannot reach nats://app:my secret@broker:4222, or so', 'cannot reach ***@broker:4222, or so'],
+  ['cannot reach nats://app:my secret@broker:4222, or so', 'cannot reach nats://***@broker:4222, or so'],
   ['neither app:secret@a nor token@b', 'neither ***@a nor ***@b'],
   ['nats://broker failed\nat @nats-io/nats-core', 'nats://broker failed\nat @nats-io/nats-core'],
-  ['wss://broker?t=secret is down? x=1 ?=2', 'wss://broker is down? x=1 ?=2'],
-])('the error %j is reported as %j', (error, text) => {
-  expect(errorText(error)).toBe(text);
+])("the broker's error %j is reported as %j", (error, text) => {
+  expect(brokerErrorText(error)).toBe(text);
 });
 
-test.each([
-  ['ws://app:secret@hub:80/a', '***@hub:80/a'],
-  ['ws://secret@hub', '***@hub'],
-  ['ws://app:se/cr@et@hub', '***@hub'],
-  ['ws://app:sec?ret@hub', '***'],
-  ['app:secret@hub', '***@hub'],
-  ['wss://hub/a?token=secret', 'wss://hub/a'],
-  ['wss://hub?secret@x', 'wss://hub'],
-  ['hub?token=secret', 'hub'],
-  ['ws://hub:80/rooms/@team', 'ws://hub:80/rooms/@team'],
-  ['ws://[::1]/@team', 'ws://[::1]/@team'],
-  ['[::1]:7000', '[::1]:7000'],
-  [null, ''],
-])('the address %j is reported as %j', (address, text) => {
-  expect(addressText(address)).toBe(text);
+test('events and warnings have masked addresses', () => {
+  const [address, masked] = ['ws://app:secret@hub/#secret', 'ws://***@hub/#***'];
+  const stats = new TransportStats();
+  const events: object[] = [];
+  for (const name of ['warning', 'rejected'] as const) stats.on(name, (event) => events.push(event));
+
+  stats.warning({ kind: 'unreachable', peer: 'a', address, reason: 'broken', detail: '' });
+  stats.warning({ kind: 'claimed-twice', peer: 'a', addresses: [address, null], detail: '' });
+  stats.rejected({ peer: 'a', address, reason: 'broken', detail: '' });
+  expect(events).toMatchObject([{ address: masked }, { addresses: [masked, ''] }, { address: masked }]);
+  expect(stats.warnings()).toEqual(events.slice(0, 2));
 });
 
 test('openNats does not quote a URL in place of its options or connection', async () => {
@@ -48,11 +43,4 @@ test('openWebSocket does not quote a URL in place of its options or peers', () =
 test('a printed WebSocket transport does not show its token', () => {
   const transport = openWebSocket({ self: 'a', token: 'secret' });
   expect(inspect(transport, { depth: null }) + JSON.stringify(transport)).not.toContain('secret');
-});
-
-// The steps of a pattern cannot be counted. These texts take milliseconds in linear time, and an hour or more otherwise.
-// The timeout only interrupts such a pattern.
-test.each(['a', '?', 'https://a,', 'https://a '])('four million characters of %j are masked in linear time', (part) => {
-  const error = part.repeat(4e6 / part.length);
-  expect(runInNewContext('errorText(error) === error', { errorText, error }, { timeout: 30_000 })).toBe(true);
 });

@@ -3,6 +3,7 @@
  * (https://fetch.spec.whatwg.org/#fetch-method), so the evidence that a request was not sent is specific to each
  * runtime, and browsers give none. An error that is not recognized here counts as possibly delivered, which is safe.
  */
+import { maskAddressesIn } from '@dsys/codec';
 
 /** The fields of a network error. Node.js and Deno put the underlying error in `cause`. */
 interface NetworkError {
@@ -53,7 +54,7 @@ export function describeError(error: unknown): string {
   const messages = causeChain(error).map(
     ({ message, errors }) => message || (Array.isArray(errors) ? errors.map(describeError).join(', ') : ''),
   );
-  return [...new Set(messages)].filter(Boolean).join(': ').trim() || String(error);
+  return maskAddressesIn([...new Set(messages)].filter(Boolean).join(': ').trim() || String(error));
 }
 
 function causeChain(error: unknown): NetworkError[] {

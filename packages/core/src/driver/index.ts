@@ -62,6 +62,14 @@ export {
   NODE_OPTION_NAMES,
 } from './configuration/option-names.js';
 export { hasSafetyMark } from './lifecycle/safety-mark.js';
+export {
+  maskConfiguration,
+  maskedAddressProblem,
+  maskMember,
+  maskReport,
+  unmaskMembers,
+  unmaskTarget,
+} from './network/masked-addresses.js';
 export { stalePeersWarning } from './network/stale-peers.js';
 export type { LogView } from './storage/log-view.js';
 export { notCommittingReason } from './telemetry/not-committing.js';

@@ -1,5 +1,5 @@
 import { BrandedError, describeCauses } from '@dsys/codec';
-import { maskPassword } from './passwords.js';
+import { withoutCredentials } from './passwords.js';
 
 /** The stable code of a {@link PoolError}. It describes the last attempt, which was sent only if it is `timeout`. */
 export type PoolErrorCode =
@@ -45,21 +45,18 @@ export class PoolError extends BrandedError {
   readonly code: PoolErrorCode;
 
   constructor(code: PoolErrorCode, message: string, cause?: unknown) {
-    super(message, cause === undefined ? undefined : { cause });
+    super(message, cause === undefined ? undefined : { cause: withoutCredentials(cause) });
     this.code = code;
   }
 }
 
 /** Returns the text of an error, followed by those of its causes. The outer message is often just "fetch failed". */
 export function describeError(error: unknown): string {
-  const text = describeCauses(error, (value, isOutermost) => {
+  return describeCauses(error, (value, isOutermost) => {
     const { message, cause, errors } = Object(value) as Record<string, unknown>;
     const showsName = isOutermost && value instanceof Error;
     return { text: typeof message === 'string' && !showsName ? message : textOf(value), errors, cause };
   });
-
-  // A client's error may quote its URL. Each word is masked separately, so that the text between two URLs stays.
-  return text.replace(/\S+/g, maskPassword);
 }
 
 function textOf(value: unknown): string {

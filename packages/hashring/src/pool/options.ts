@@ -60,8 +60,9 @@ export interface PoolOptions<N extends RingNode, C> {
    */
   readonly placement?: ((nodes: N[]) => Placement<NoInfer<N>>) | undefined;
   /**
-   * Returns a node's address. A node gets a new client when its address changes, and `reset` runs. Set it if nodes
-   * are class instances, such as an ORM's rows, or have other fields that change, such as the time of a heartbeat.
+   * Returns a node's address. A node gets a new client when its address changes, and `reset` runs. It is required if nodes
+   * have getters, or inherited or private fields, as an ORM's rows do. Set it too if they have other fields that change,
+   * such as the time of a heartbeat.
    * A result that is not a string, such as a `URL`, is compared like a node's field.
    *
    * @defaultValue Own fields except `weight` and `zone`. Up to four levels deep, plain data, bytes, URLs and dates are

@@ -1,30 +1,49 @@
 /**
- * Keeps passwords out of a pool's messages, if its node IDs are URLs such as `redis://:password@host`. The errors of
- * `Ring` itself cannot mask them, because replicated commands throw those, and an old log must replay to the same text.
+ * Keeps credentials out of a pool's messages, errors and status. The errors of `Ring` itself cannot mask them, because
+ * replicated commands throw those, and an old log must replay to the same text.
  */
-import { RingError } from '../errors.js';
-import { warnOnce } from './warn-once.js';
+import { isError, maskAddress, maskAddressesIn } from '@dsys/codec';
 
-/** The start of a URL's `//user:password@`. The colon of a port, as in `//host:80/`, or of `//[::1]` does not match. */
-const BEFORE_PASSWORD = /\/\/[^:/[]*:(?!\d+[/?#])/;
-
-/** Masks a URL's user and password. A password may contain any character, so it is taken to end at the last `@`. */
-export function maskPassword(text: string): string {
-  const end = text.lastIndexOf('@');
-  const start = end < 0 ? -1 : text.slice(0, end).search(BEFORE_PASSWORD);
-  return start < 0 ? text : `${text.slice(0, start)}//***${text.slice(end)}`;
-}
+/** It also ends a cycle of causes. */
+const MAX_DEPTH = 8;
 
 /** Returns the name of a node in messages. */
-export const nodeName = (id: string): string => `node ${JSON.stringify(maskPassword(id))}`;
+export const nodeName = (id: string): string => `node ${JSON.stringify(maskAddress(id))}`;
 
-/** Masks the ID in a `RingError`, such as `duplicate-node`. Other errors are returned unchanged. */
-export const withoutPassword = (error: unknown): unknown =>
-  error instanceof RingError ? new RingError(error.code, maskPassword(error.message)) : error;
+/**
+ * Returns an error that is safe to print, with its causes: the error itself, or a copy of the same class. The copy masks
+ * its texts, and hides the objects that it refers to, such as the `AUTH` command in an error of ioredis.
+ */
+export function withoutCredentials(error: unknown, depth = 0): unknown {
+  if (typeof error === 'string') return maskAddressesIn(error);
+  if (!isError(error)) return error;
+  if (depth === MAX_DEPTH) return undefined;
 
-export function warnOfPassword(id: string): void {
-  if (maskPassword(id) === id) return;
-  warnOnce(
-    'a node ID contains a password, which status() and events show, and changing it moves keys. Use { id, url } instead. A new ID moves keys too, so treat it as replacing those nodes.',
-  );
+  // A `DOMException` inherits these fields as getters, which do not work on a copy.
+  const names = new Set(['name', 'message', 'stack', 'code', ...Object.getOwnPropertyNames(error)]);
+  const copy = Object.setPrototypeOf(new Error(error.message), Object.getPrototypeOf(error));
+  let isChanged = false;
+  for (const name of names) {
+    if (!(name in error)) continue;
+
+    const value = Reflect.get(error, name);
+    const masked = maskField(name, value, depth);
+    const wasEnumerable = Object.prototype.propertyIsEnumerable.call(error, name);
+    const enumerable = wasEnumerable && (typeof value !== 'object' || value === null || isCause(name));
+    isChanged ||= !Object.is(masked, value) || enumerable !== wasEnumerable;
+    Object.defineProperty(copy, name, { value: masked, enumerable, writable: true, configurable: true });
+  }
+  return isChanged ? copy : error;
+}
+
+const isCause = (name: string): boolean => name === 'cause' || name === 'errors';
+
+function maskField(name: string, value: unknown, depth: number): unknown {
+  // The `input` of an invalid URL can have any form, so no part of it is safe to show.
+  if (name === 'input' && typeof value === 'string') return '***';
+  if (name === 'errors' && Array.isArray(value)) {
+    const masked = value.map((each) => withoutCredentials(each, depth + 1));
+    return masked.every((each, i) => each === value[i]) ? value : masked;
+  }
+  return typeof value === 'string' || name === 'cause' ? withoutCredentials(value, depth + 1) : value;
 }

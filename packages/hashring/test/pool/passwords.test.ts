@@ -40,13 +40,50 @@ test("a password is masked in the text of a client's error, and other words stay
   );
 });
 
-test('IDs with passwords cause one warning, which shows none of them', async () => {
-  // The warning is printed once per process, so this test loads its own copy of the modules.
-  vi.resetModules();
-  const fresh = await import('../../src/pool/index.js');
-  await fresh.openPool({ nodes: [URL, `${URL}0`], open }).close();
-  expect(warnings).toEqual([expect.stringContaining('Use { id, url } instead')]);
-  expect(warnings[0]).not.toContain('cache');
+test.each([
+  URL,
+  'app:secret@cache:11211',
+  'redis://cache?password=secret',
+  'https://secret@cache',
+  'wss://cache/#secret',
+])('the credential in the ID %s is masked in status() and in a printed error', async (id) => {
+  const clock = new TestClock();
+  const probe = () => Promise.reject(new Error(`cannot reach ${id}`));
+  const pool = openPool({ nodes: [id], open, probe, clock });
+  const failed = pool.run('key', open).catch((error) => error);
+  await clock.advance(1_000);
+  expect(pool.status().nodes[0].id).toContain('cache');
+  expect(inspect([pool.status(), await failed], { depth: null })).not.toContain('secret');
+  await pool.close();
+});
+
+function invalidUrlError() {
+  try {
+    return new globalThis.URL('redis://:secret#x@cache:6379');
+  } catch (error) {
+    return error;
+  }
+}
+
+const circular = new Error(URL);
+circular.cause = circular;
+
+test.each([
+  ['an invalid URL', invalidUrlError()],
+  ['a nested cause', new TypeError('fetch failed', { cause: new AggregateError([new Error(URL)], 'all failed') })],
+  ['a command', Object.assign(new Error('WRONGPASS'), { code: 'AUTH', command: { name: 'auth', args: ['secret'] } })],
+  ['a DOMException', new DOMException(URL, 'SyntaxError')],
+  ['a cycle', circular],
+])('an error with %s is masked in the cause and in events, and keeps its class and code', async (_, thrown) => {
+  const pool = openPool({ nodes: ['a'], open: () => Promise.reject(thrown), clock: new TestClock() });
+  const reported: unknown[] = [];
+  for (const name of ['error', 'eject']) pool.on(name, ({ error }) => reported.push(error));
+
+  const { cause } = await pool.run('key', open).catch((error) => error);
+  await pool.close();
+  expect(reported).toHaveLength(2);
+  expect(inspect([cause, reported], { depth: null })).not.toContain('secret');
+  expect([cause.constructor, cause.name, cause.code]).toEqual([thrown.constructor, thrown.name, thrown.code]);
 });
 
 test('a printed pool shows no URL, even while a node drains', async () => {
@@ -58,16 +95,13 @@ test('a printed pool shows no URL, even while a node drains', async () => {
   await pool.close();
 });
 
-test.each([
-  'http://host:8080/users/@me',
-  'https://host:443?mail=a@b',
-  'http://[::1]/@a',
-  'n1@host:7000',
-  'ssh://git@host:22',
-])('the ID %s has no password, so it is shown whole', async (id) => {
-  expect(await errorOf(id)).toContain(id);
-  expect(warnings).toEqual([]);
-});
+test.each(['http://host:8080/users/@me', 'https://host:443?mail=a@b', 'http://[::1]/@a', 'n1@host:7000'])(
+  'the ID %s has no password, so it is shown whole',
+  async (id) => {
+    expect(await errorOf(id)).toContain(id);
+    expect(warnings).toEqual([]);
+  },
+);
 
 test('a node with an ID and a separate URL causes no warning', async () => {
   expect(await errorOf({ id: 'a', url: URL })).toContain('node "a"');

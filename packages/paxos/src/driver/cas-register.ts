@@ -1,6 +1,15 @@
 import { isUint8Array, outOfRange, unreachable, wrongType } from '@dsys/codec';
 import type { Applied, Ref, Unknown } from '@dsys/core';
-import { type CallOptions, callOptions, type Driver, type DriverEvents, ProtocolNode } from '@dsys/core/driver';
+import {
+  type CallOptions,
+  callOptions,
+  type Driver,
+  type DriverEvents,
+  maskedAddressProblem,
+  maskReport,
+  ProtocolNode,
+  unmaskTarget,
+} from '@dsys/core/driver';
 import { backUp } from '../cas/backup.js';
 import { pairOf } from '../cas/change.js';
 import type { CasPaxosCore } from '../cas/core.js';
@@ -267,9 +276,14 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
    * node has removed itself. The change may still complete. Repeat the call on a node that is in `target`.
    */
   async changeMembers(target: CasTarget, options: CallOptions = {}): Promise<CasChangeResult> {
-    const checked = checkTarget(target);
+    const checked = unmaskTarget(checkTarget(target), this.core.state.members);
+    const message = maskedAddressProblem(checked);
+    if (message !== null) return { outcome: 'refused', reason: 'bad-member', message };
+
     const make = (ref: Ref) => ({ type: 'changeMembers', ref, target: checked }) as const;
-    return (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult;
+    return maskReport(
+      (await this.driver.ask(make, callOptions('CasRegister.changeMembers', options))) as CasChangeResult,
+    );
   }
 
   /**

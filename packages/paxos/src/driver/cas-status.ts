@@ -1,4 +1,4 @@
-import type { DriverStatus, Health, HealthReason } from '@dsys/core/driver';
+import { type DriverStatus, type Health, type HealthReason, maskConfiguration } from '@dsys/core/driver';
 import { exhaustedLimit } from '../cas/key-limits.js';
 import type { CasMembers } from '../cas/members.js';
 import { MEMBERS_KEY } from '../cas/message.js';
@@ -44,7 +44,7 @@ export function statusOf(driver: DriverStatus, state: Readonly<CasState>): CasRe
   return {
     ...driver,
     cluster: state.group.cluster,
-    members: era === 0 ? null : state.members,
+    members: era === 0 ? null : maskConfiguration(state.members),
     configEpoch: era,
     memberSince: self?.since ?? null,
     incarnation: state.settings.incarnation,

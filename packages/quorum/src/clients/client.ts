@@ -2,7 +2,15 @@
  * The remote client. It sends each request to the node that last responded, and fails over to the next node. A write
  * that may have reached a node is never retried, because it would become its own sibling, or count twice in a counter.
  */
-import { BrandedError, isDecodeError, isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import {
+  BrandedError,
+  isDecodeError,
+  isUint8Array,
+  maskAddress,
+  type OptionNames,
+  outOfRange,
+  wrongType,
+} from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import {
   type AttemptResult,
@@ -223,7 +231,7 @@ export function openStore(options: StoreClientOptions): QuorumClient {
   for (const [id, url] of places) {
     if (typeof url !== 'string') throw wrongType(`nodes.${id}`, 'a URL', url);
     if (custom === undefined && !(scheme.test(url) && isUrl(url))) {
-      throw outOfRange(`nodes.${id}`, tls === undefined ? 'an http or https URL' : 'an https URL', url);
+      throw outOfRange(`nodes.${id}`, tls === undefined ? 'an http or https URL' : 'an https URL', maskAddress(url));
     }
   }
 

@@ -1,6 +1,7 @@
 /** Validates the arguments of a `QuorumNode`'s requests, and converts them to the fields of the core's inputs. */
 import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
+import { maskedAddressProblem, unmaskMembers } from '@dsys/core/driver';
 import { checkNodeId } from '@dsys/transport';
 import { decodeContext } from '../codec/context.js';
 import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
@@ -106,9 +107,13 @@ export function checkChange(
   const { lost = [], replacePending = false } = checkOptions('QuorumNode.changeMembers', options, CHANGE_OPTION_NAMES);
   if (typeof replacePending !== 'boolean') throw wrongType('replacePending', 'true or false', replacePending);
 
-  const { members } = ringAfter(state.rings.now, nodes);
   const { now, next, topology } = state.rings;
-  checkNewNames(nodes, [...now.members, ...(next?.members ?? []), ...(topology?.target ?? [])]);
+  const known = [...(topology?.target ?? []), ...(next?.members ?? []), ...now.members];
+  const { members } = ringAfter(now, unmaskMembers(nodes, known));
+  checkNewNames(nodes, known);
+  const problem = maskedAddressProblem({ voters: members });
+  if (problem !== null) throw Object.assign(new RangeError(problem), { code: 'bad-option', option: 'nodes' });
+
   if (!Array.isArray(lost)) throw wrongType('lost', 'an array of node IDs', lost);
 
   for (const id of lost) {

@@ -1,4 +1,4 @@
-import type { DriverStatus } from '@dsys/core/driver';
+import { type DriverStatus, maskMember } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumMember } from '../configuration/cluster.js';
 import { receiversOf } from '../rebalancing/rebalance.js';
@@ -121,10 +121,10 @@ function ringStatusOf(state: QuorumState): RingStatus {
     version: current.version,
     epoch: topology?.epoch ?? 0,
     nodes: [...current.ids],
-    members: [...current.members],
+    members: current.members.map(maskMember),
     next: next === null ? null : [...next.ids],
-    nextMembers: next === null ? null : [...next.members],
-    targetMembers: [...(isInitial ? (next ?? now).members : topology.target)],
+    nextMembers: next === null ? null : next.members.map(maskMember),
+    targetMembers: (isInitial ? (next ?? now).members : topology.target).map(maskMember),
     voters: [...(topology === undefined ? now.ids : votersOf(topology))],
     waitingFor: [...waitingFor(state)],
     lost: rings.lost.filter((id) => nodesOf(rings).includes(id)),

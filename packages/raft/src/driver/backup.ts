@@ -1,5 +1,5 @@
 /** Online backup: a file with everything that was committed before the request. */
-import { backUpLog, type CallOptions, type Clock, type ReadResult } from '@dsys/core/driver';
+import { backUpLog, type CallOptions, type Clock, maskConfiguration, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
 import type { Configuration } from '../membership/configuration.js';
 import { encodeBackupHead } from '../snapshots/backup.js';
@@ -40,5 +40,5 @@ export async function backUp({ state, ...parts }: BackupParts, options: CallOpti
   const backup = await backUpLog<SnapshotPoint>({ ...parts, newest, headOf }, options);
   if (backup.outcome !== 'backed-up') return backup;
   const { snapshot, ...file } = backup;
-  return { ...file, index: snapshot.index, members: snapshot.configuration };
+  return { ...file, index: snapshot.index, members: maskConfiguration(snapshot.configuration) };
 }

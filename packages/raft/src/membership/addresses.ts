@@ -6,7 +6,7 @@
  *     127.0.0.1:7001   listens on loopback; connecting to it reaches the caller's own machine
  *     10.0.0.1:7001    reaches the same machine from everywhere
  */
-import { wrongType } from '@dsys/codec';
+import { maskAddress, wrongType } from '@dsys/codec';
 import type { Member } from './configuration.js';
 
 const HOST = /^(?:[a-z][a-z\d+.-]*:\/\/)?(?:[^@/]*@)?(\[[^\]]*\]|[^:/]*)/i;
@@ -49,6 +49,6 @@ export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[
   const remote = members.find(({ address }) => address !== '' && !isLocalAddress(address));
   if (own.length === 0 || remote === undefined) return null;
   const { id } = own[0]!;
-  const names = own.map((member) => `${member.id} (${member.address})`).join(', ');
-  return `Only the local machine can reach ${names}, but ${remote.id} (${remote.address}) may be on another machine. Use an address that all machines can reach: dsys raft add ${id}=HOST:PORT`;
+  const names = own.map((member) => `${member.id} (${maskAddress(member.address)})`).join(', ');
+  return `Only the local machine can reach ${names}, but ${remote.id} (${maskAddress(remote.address)}) may be on another machine. Use an address that all machines can reach: dsys raft add ${id}=HOST:PORT`;
 }

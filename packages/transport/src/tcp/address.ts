@@ -1,4 +1,4 @@
-import { outOfRange, wrongType } from '@dsys/codec';
+import { maskAddress, outOfRange, wrongType } from '@dsys/codec';
 import { isLoopbackHost } from '../loopback.js';
 
 /** The address at which a node listens or is reached. */
@@ -16,7 +16,7 @@ export function parseAddress(option: string, text: string, { lowestPort }: { rea
   const parts = SHAPE.exec(text);
   const port = Number(parts?.[3]);
   if (parts === null || port < lowestPort || port > 65535) {
-    throw outOfRange(option, `host:port or [ipv6]:port, with a port in ${lowestPort}..65535`, text);
+    throw outOfRange(option, `host:port or [ipv6]:port, with a port in ${lowestPort}..65535`, maskAddress(text));
   }
   return { host: parts[1] ?? parts[2]!, port };
 }

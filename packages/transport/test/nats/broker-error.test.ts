@@ -78,8 +78,8 @@ test('the error of a failed new connection is named, without the credentials in 
   a.on('rejected', ({ detail }) => rejections.add(detail));
   broker.failure = new Error('cannot reach wss://app:my p@ss/word@broker:4222?token=secret');
   await client.close();
-  expect(await detailsAfter(5000)).toEqual([`${OUTAGE} (Error: cannot reach ***@broker:4222)`]);
-  expect([...rejections]).toEqual(['Error: cannot reach ***@broker:4222']);
+  expect(await detailsAfter(5000)).toEqual([`${OUTAGE} (Error: cannot reach wss://***@broker:4222?***)`]);
+  expect([...rejections]).toEqual(['Error: cannot reach wss://***@broker:4222?***']);
 
   broker.failure = null;
   expect(await detailsAfter(30_000)).toEqual([]);

@@ -183,16 +183,16 @@ test.each([
 test.each([
   ['as it was given', 'ws://app:secret@HUB?key=a@secret', 'ws://app:secret@HUB?key=a@secret'],
   ['in a normalized form', 'ws://app:secret@HUB?key=secret', 'ws://app:secret@hub/?key=secret'],
-])('if an error quotes the URL %s, only the address of the warning has its credentials', async (_, url, quoted) => {
+])('if an error quotes the URL %s, the warning has none of its credentials', async (_, url, quoted) => {
   const { machine, node } = dialling();
   node.setPeers(new Map([['hub', url]]));
   await ticks();
   FakeSocket.latest.tell('error', { message: `cannot connect to ${quoted}` });
   machine.pass(1000);
 
-  const detail = expect.stringMatching(/^hub is unreachable at \*\*\*\S*: cannot connect to \*\*\*/);
-  expect(node.warnings()).toMatchObject([{ address: url, detail }]);
-  expect(node.warnings()[0].detail).not.toContain('secret');
+  const detail = expect.stringMatching(/^hub is unreachable at ws:\/\/\*\*\*\S*: cannot connect to ws:\/\/\*\*\*/);
+  expect(node.warnings()).toMatchObject([{ detail }]);
+  expect(JSON.stringify(node.warnings())).not.toContain('secret');
 });
 
 test('a pending token is requested again after handshakeTimeoutMs', async () => {

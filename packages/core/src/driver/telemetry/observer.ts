@@ -1,4 +1,5 @@
-import { addressText, type NodeId, type SendResult, type TransportWarning } from '@dsys/transport';
+import { maskAddress, maskAddressesIn } from '@dsys/codec';
+import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
 import type { Input } from '../../protocol/input.js';
 import type { Output } from '../../protocol/output.js';
 import type { ProtocolTypes } from '../../protocol/protocol-types.js';
@@ -136,19 +137,19 @@ export class Observer<V extends ProtocolTypes> {
   readonly peersHooks: PeersHooks = {
     onRefused: (error) =>
       this.log('error', 'the transport rejected a peer address; the peer is unreachable until its address changes', {
-        error: String(error),
+        error: maskAddressesIn(String(error)),
       }),
     onConfigured: (peer, address, logged) =>
       this.log('warn', 'using the configured address of a peer instead of the older address in the log', {
         peer,
-        address: addressText(address),
-        logged: addressText(logged),
+        address: maskAddress(address),
+        logged: maskAddress(logged),
       }),
     onMoved: (peer, address, before) =>
       this.log('info', 'the address of a peer changed', {
         peer,
-        address: addressText(address),
-        before: addressText(before),
+        address: maskAddress(address),
+        before: maskAddress(before),
       }),
   };
 

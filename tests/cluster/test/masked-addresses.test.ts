@@ -1,0 +1,66 @@
+/** Members whose addresses are URLs with credentials. */
+import { withBufferedSnapshots } from '@dsys/core';
+import { CasRegister, MultiPaxosNode } from '@dsys/paxos/driver';
+import { QuorumNode } from '@dsys/quorum/driver';
+import { RaftNode } from '@dsys/raft/driver';
+import { NodeCluster } from '@dsys/scenario-kit/manual-time';
+import { memoryNetwork } from '@dsys/transport';
+import { openMemory } from '@dsys/wal';
+import { describe, expect, onTestFinished, test } from 'vitest';
+
+const IDS = ['n1', 'n2', 'n3'];
+const members = IDS.map((id) => ({ id, address: `wss://app:secret@${id}.example/?token=secret` }));
+const stateMachine = () =>
+  withBufferedSnapshots({
+    apply: (entries) => entries.map(({ bytes }) => bytes),
+    snapshot: () => Uint8Array.of(),
+    restore() {},
+  });
+
+const voters = { listOf: (node) => node.status().members.voters, targetOf: (list) => ({ voters: list, learners: [] }) };
+const ring = { listOf: (node) => node.status().ring.members, targetOf: (list) => list };
+
+describe.each([
+  ['RaftNode', RaftNode, () => ({ members, stateMachine: stateMachine() }), voters],
+  ['MultiPaxosNode', MultiPaxosNode, () => ({ members, stateMachine: stateMachine() }), voters],
+  ['CasRegister', CasRegister, () => ({ members }), voters],
+  ['QuorumNode', QuorumNode, () => ({ nodes: members, n: 2 }), ring],
+])('%s', (_, Node, optionsOf, { listOf, targetOf }) => {
+  async function start() {
+    const [cluster, network] = [new NodeCluster(), memoryNetwork()];
+    onTestFinished(() => cluster.close());
+    const reports: unknown[] = [];
+    const transports = new Map(IDS.map((id) => [id, network.join(id)]));
+    for (const [id, transport] of transports) {
+      const parts = { transport, storage: openMemory() };
+      const common = { cluster: 'c', id, clock: cluster.clock, log: (...line) => reports.push(line) };
+      const node = await cluster.during(cluster.keep(parts, Node.bootstrap({ ...common, ...parts, ...optionsOf() })));
+      if (Node !== QuorumNode) node.on('configuration', (event) => reports.push(event));
+    }
+
+    const nodes = [...cluster.nodes.values()];
+    await cluster.until(() => nodes.every((node) => node.health().ready));
+    const node = nodes.find((each) => each.status().role === 'leader') ?? nodes[0];
+    const [kept, removed] = listOf(node).filter(({ id }) => id !== node.id);
+    return { cluster, node, kept, removed, reports, transport: transports.get(node.id) };
+  }
+
+  test('reports no credential, and a change from its status keeps the full addresses', async () => {
+    const { cluster, node, kept, removed, reports, transport } = await start();
+    expect(kept.address).toBe(`wss://***@${kept.id}.example/?***`);
+
+    const result = await cluster.during(
+      node.changeMembers(targetOf(listOf(node).filter(({ id }) => id !== removed.id))),
+    );
+    expect(result.outcome).toBe('changed');
+    expect(transport.peerAddresses().get(kept.id)).toBe(members.find(({ id }) => id === kept.id).address);
+    expect(JSON.stringify([result, node.status(), node.health(), reports])).not.toContain('secret');
+  });
+
+  test("refuses another member's masked address", async () => {
+    const { cluster, node, kept, removed } = await start();
+    const list = listOf(node).map((each) => (each.id === kept.id ? { ...each, address: removed.address } : each));
+    const { message } = await cluster.during(node.changeMembers(targetOf(list)).catch((error) => error));
+    expect(message).toContain(`The address of ${kept.id} is masked`);
+  });
+});
