@@ -264,6 +264,8 @@ test.each([
   'activate',
   'repair',
   'reset-clock',
+  'pause-alarm',
+  'resume-alarm',
   'backup',
   'restore',
   'inspect',

@@ -5,8 +5,8 @@ const GROUPED_FUNCTIONS = new Set(['replicate', 'openKv']);
 
 /** The options in each group, in the page's order. */
 const GROUPS: Readonly<Record<string, string>> = {
-  Definition: 'state commands queries accept types stateVersion previous migrate discards stateMachine',
-  Cluster: 'name id members cluster dir listen create replaceDisk avoidLeadership',
+  Definition: 'state commands queries alarm accept types stateVersion previous migrate discards stateMachine',
+  Cluster: 'name id members cluster dir listen create replaceDisk avoidLeadership pauseAlarm',
   Security: 'secret clientSecret tls memberNames insecure',
   Store: 'quotaBytes history watch maxRequestBytes maxTxnOperations',
   Monitoring: 'admin log metrics',

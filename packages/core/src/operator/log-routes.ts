@@ -11,6 +11,7 @@
  *     POST transfer     { to }                          200 once the target is leader
  *     POST reset-clock  {}                              200 once `this.now` is reset; only under `replicate()`
  *     POST activate     {}                              200 once the pending release is active; only under `replicate()`
+ *     POST pause-alarm, resume-alarm  {}                200 once the log has the change; only under `replicate()`
  *     GET  roster       `members.list()`                200; only under `replicate()`
  *     POST roster       { id, address, learner? }       200 once `members.add()` resolves; only under `replicate()`
  *     POST compare      {}                              200 with each member's checksum; only under `replicate()`
@@ -48,6 +49,8 @@ export interface ServiceRoutes {
   startRepair(from: string, checkIndex: number | undefined, options: { readonly signal: AbortSignal }): Result;
   cancelRepair(options: { readonly signal: AbortSignal }): Result;
   resetClock(options: { readonly signal: AbortSignal }): Result;
+  pauseAlarm(options: { readonly signal: AbortSignal }): Result;
+  resumeAlarm(options: { readonly signal: AbortSignal }): Result;
   activate(options: { readonly signal: AbortSignal }): Result;
 }
 
@@ -111,6 +114,7 @@ export function logRoutes<Target>(
       ...metricsRoute(() => service.metricsText()),
       roster: rosterRoute(service),
       ...repairRoutes(service),
+      ...alarmRoutes(service),
       activate: {
         async POST(request) {
           await jsonOf(request, []);
@@ -150,6 +154,23 @@ function repairRoutes(service: ServiceRoutes): Routes {
       async POST(request) {
         await jsonOf(request, []);
         return outcomeReply(await service.cancelRepair({ signal: request.signal }), ['cancelled']);
+      },
+    },
+  };
+}
+
+function alarmRoutes(service: ServiceRoutes): Routes {
+  return {
+    'pause-alarm': {
+      async POST(request) {
+        await jsonOf(request, []);
+        return outcomeReply(await service.pauseAlarm({ signal: request.signal }), ['paused']);
+      },
+    },
+    'resume-alarm': {
+      async POST(request) {
+        await jsonOf(request, []);
+        return outcomeReply(await service.resumeAlarm({ signal: request.signal }), ['resumed']);
       },
     },
   };

@@ -1,12 +1,12 @@
 import { resolveOptions } from '@dsys/codec';
 import { DEFINITION_NAMES, handlersOf } from './definition.js';
-import type { Commands, Migration, ServiceDefinition } from './types.js';
+import type { Alarm, Commands, Migration, ServiceDefinition } from './types.js';
 
 /**
  * Returns a service's definition with inferred types. Use it to share one definition between members, clients and tests.
  *
- * @throws TypeError if `state` is not a serializable object, a command or query is not a synchronous function, or an
- * entry of `types` is invalid.
+ * @throws TypeError if `state` is not a serializable object, a command or query is not a synchronous function, or
+ * `types` or `alarm` is invalid.
  * @example
  * ```ts
  * import { defineService } from '@dsys/core/service';
@@ -18,15 +18,26 @@ import type { Commands, Migration, ServiceDefinition } from './types.js';
  * });
  * ```
  */
-export function defineService<S extends object, C extends Commands<S>, Q = unknown, P = never, T = unknown>(
-  definition: ServiceDefinition<S, C, Q, P> & { readonly types?: T },
+export function defineService<
+  S extends object,
+  C extends Commands<S>,
+  Q = unknown,
+  P = never,
+  T = unknown,
+  A extends string = never,
+>(
+  definition: ServiceDefinition<S, C, Q, P> & {
+    readonly types?: T;
+    readonly alarm?: { readonly command: A } | undefined;
+  },
 ): {
   readonly state: S;
   readonly commands: C;
   readonly queries: unknown extends Q ? Record<never, never> : Q;
 } & ([P] extends [never] ? unknown : Migration<S, P>) &
-  (unknown extends T ? unknown : Readonly<Record<'types', T>>) {
+  (unknown extends T ? unknown : Readonly<Record<'types', T>>) &
+  ([A] extends [never] ? unknown : Readonly<Record<'alarm', Alarm<S, A>>>) {
   const queries = resolveOptions('defineService', definition, DEFINITION_NAMES).queries ?? ({} as Q);
   handlersOf({ ...definition, queries });
-  return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T>>;
+  return { ...definition, queries } as ReturnType<typeof defineService<S, C, Q, P, T, A>>;
 }

@@ -98,6 +98,8 @@ export interface Registry {
   readonly migrations: Migrations;
   /** The latest repair, unless it was cancelled. See `repairs.ts`. */
   readonly repair: ChosenRepair | null;
+  /** Whether an operator has paused the alarm. */
+  readonly isAlarmPaused: boolean;
 }
 
 export type SystemCommand =
@@ -147,6 +149,8 @@ export type SystemCommand =
   | { readonly type: 'raiseIndex'; readonly to: number }
   /** Sets `this.now` to the entry's time. It requires format level 2. */
   | { readonly type: 'resetClock' }
+  /** It requires format level 7. */
+  | { readonly type: 'setAlarmPaused'; readonly isPaused: boolean }
   | AttemptCommand
   | RepairCommand
   | ReleaseCommand;
@@ -171,6 +175,7 @@ export const EMPTY_REGISTRY: Registry = {
   releases: null,
   migrations: NO_MIGRATIONS,
   repair: null,
+  isAlarmPaused: false,
 };
 
 export const memberIn = ({ members }: Registry, id: NodeId): RegisteredMember | undefined =>
@@ -206,13 +211,15 @@ function registryAfter(registry: Registry, command: SystemCommand, index: number
 
   if (command.type === 'publish' && command.clusterId !== registry.clusterId) {
     const { clusterId, sessionKey } = command;
-    const { formatLevel, indexOffset, clockEpoch } = registry;
+    const { formatLevel, indexOffset, clockEpoch, isAlarmPaused } = registry;
     const releases = registry.releases && releasesAt(registry.releases.active);
-    const restored = { ...EMPTY_REGISTRY, clusterId, sessionKey, formatLevel, indexOffset, clockEpoch, releases };
+    const kept = { formatLevel, indexOffset, clockEpoch, releases, isAlarmPaused };
+    const restored = { ...EMPTY_REGISTRY, ...kept, clusterId, sessionKey };
     return registryAfter(restored, command, index);
   }
 
   if (command.type === 'resetClock') return { ...registry, clockEpoch: registry.clockEpoch + 1 };
+  if (command.type === 'setAlarmPaused') return { ...registry, isAlarmPaused: command.isPaused };
 
   if (command.type === 'raiseIndex') {
     const gap = command.to - (index + registry.indexOffset);
@@ -300,7 +307,7 @@ function registryAfter(registry: Registry, command: SystemCommand, index: number
 }
 
 export const MAX_COMMANDS = 1_000;
-const VERSION = 6;
+const VERSION = 7;
 const CHECKSUM = f.string(64);
 const STANDING = f.oneOf(STANDINGS);
 const COMMANDS = f.list(f.struct<CommandSupport>({ name: NAME, versions: f.positive }), {
@@ -342,6 +349,7 @@ export const SYSTEM_COMMANDS: f.Kinds<SystemCommand> = f.kinds<SystemCommand>('s
   startRepair: { kind: 101, fields: { from: NAME, checkIndex: f.varint } },
   confirmRepair: { kind: 102, fields: { id: NAME, repairIndex: f.varint } },
   cancelRepair: { kind: 103, fields: { repairIndex: f.varint } },
+  setAlarmPaused: { kind: 104, fields: { isPaused: f.bool } },
   ...RELEASE_COMMANDS,
   ...ATTEMPT_COMMANDS,
 });
@@ -380,6 +388,7 @@ const SNAPSHOTS = f.kinds<RegistrySnapshot>('snapshot', {
       releases: f.since(4, RELEASES, null),
       migrations: f.since(5, MIGRATIONS, NO_MIGRATIONS),
       repair: f.since(6, f.nullable(CHOSEN_REPAIR), null),
+      isAlarmPaused: f.since(7, f.bool, false),
     },
   },
 });
@@ -387,7 +396,8 @@ const SNAPSHOTS = f.kinds<RegistrySnapshot>('snapshot', {
 const needsVersion2 = ({ state, isLearner, invitedAs }: RegisteredMember): boolean =>
   isLearner || invitedAs !== '' || state === 'promoting' || state === 'moving';
 
-function snapshotVersionOf({ releases, formatLevel, members }: Registry): number {
+function snapshotVersionOf({ releases, formatLevel, members, isAlarmPaused }: Registry): number {
+  if (isAlarmPaused) return 7;
   if (formatLevel >= 6) return 6;
   if (formatLevel >= 5) return 5;
   if (releases !== null) return 4;

@@ -52,7 +52,10 @@ export interface ServiceNodeStatus {
 /** The methods of a running node that a service calls. */
 export interface ServiceNode {
   /** Appends a command to the log. Only `applied` and `unknown` mean that it may be there. */
-  propose(command: Uint8Array, options?: object): Promise<{ readonly outcome: string; readonly commandBytes?: number }>;
+  propose(
+    command: Uint8Array,
+    options?: object,
+  ): Promise<{ readonly outcome: string; readonly answer?: Uint8Array; readonly commandBytes?: number }>;
   /** Resolves with `readable` once the local state machine is up to date. */
   read(options: CallOptions): Promise<{ readonly outcome: string }>;
   /** Resolves with `changed` once the configuration is committed. It must not remove a voter that a quorum needs. */

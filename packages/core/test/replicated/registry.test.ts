@@ -59,6 +59,14 @@ describe('frozen samples', () => {
     expect(decodeRegistry(bytesOf(hex))).toEqual({ ...raised, now: 9, formatLevel: 2, indexOffset: 5, clockEpoch: 1 });
   });
 
+  test('a snapshot at format level 7 is written in version 7 only while the alarm is paused', () => {
+    const raise = { type: 'raiseLevel', level: 7, epoch: 0 } as const;
+    const paused = { ...after(raise, { type: 'setAlarmPaused', isPaused: true }), now: 9 };
+    expect(hexOf(encodeRegistry(paused))).toBe('0701000001000000090700000100000000000000000001');
+    expect(decodeRegistry(encodeRegistry(paused))).toEqual(paused);
+    expect(encodeRegistry({ ...paused, isAlarmPaused: false })[0]).toBe(6);
+  });
+
   test('the entry that raises the format level has version 2', () => {
     expect(hexOf(encodeLevelEntry(2, 3))).toBe(`02${'00'.repeat(18)}01100203`);
   });
@@ -67,6 +75,7 @@ describe('frozen samples', () => {
     ['01100203', { type: 'raiseLevel', level: 2, epoch: 3 }],
     ['011107', { type: 'raiseIndex', to: 7 }],
     ['0112', { type: 'resetClock' }],
+    ['016801', { type: 'setAlarmPaused', isPaused: true }],
     ['0103026e3203623a31', { type: 'invite', id: 'n2', address: 'b:1' }],
     ['0104026e3203623a31016503', { type: 'claim', id: 'n2', address: 'b:1', diskId: 'e', epoch: 3 }],
     ['010a026e3203623a31', { type: 'inviteLearner', id: 'n2', address: 'b:1' }],
@@ -129,5 +138,5 @@ test('an entry or a snapshot of a later format level is refused with the remedy'
   expect(() => decodeRegistry(bytesOf(`030100000100000009${hexOf(Uint8Array.of(FORMAT_LEVEL + 1))}0501`))).toThrow(
     message,
   );
-  expect(() => decodeRegistry(bytesOf('07'))).toThrow(message);
+  expect(() => decodeRegistry(bytesOf('08'))).toThrow(message);
 });

@@ -82,7 +82,7 @@ export interface StoreOptions extends Pick<MemberOptions, 'maxFormatLevel'> {
 }
 
 /** The options of `replicate()` that the store sets itself. */
-export type FixedOptions = 'maxCommandBytes' | 'allowReplayMismatch' | 'checkIntervalMs' | 'activation';
+export type FixedOptions = 'maxCommandBytes' | 'allowReplayMismatch' | 'checkIntervalMs' | 'activation' | 'pauseAlarm';
 
 /** The options of a store that has one member and lives in memory. */
 export interface InMemoryOptions

@@ -27,6 +27,7 @@ export interface QuorumTestClusterOptions<V = unknown>
       | 'maxFormatLevel'
       | 'activation'
       | 'avoidLeadership'
+      | 'pauseAlarm'
       | 'strict'
       | 'intercept'
     >,

@@ -28,6 +28,7 @@ export interface OpenQuorumOptions<V = unknown>
       | 'maxFormatLevel'
       | 'activation'
       | 'avoidLeadership'
+      | 'pauseAlarm'
       | 'clientSecret'
     >,
     StoreDefinition<V> {}

@@ -176,6 +176,8 @@ export const rows: Rows = {
     cluster.restart('n1', { nodeOptions }),
   ),
   '/service CallsOf.with': onMember((db, unknown) => db.with(unknown)),
+  'defineService: alarm': (unknown) =>
+    defineService({ state: {}, commands: { nothing }, alarm: { command: 'nothing', at: nothing, ...unknown } }),
   '/service CallsOf.as': 'It takes a definition, whose names defineService checks.',
   '/service Members.add': onMember((db, unknown) => db.members.add('n2', 'n2', unknown)),
   '/service Members.invite': onMember((db, unknown) => db.members.invite('n2', unknown)),
@@ -187,6 +189,8 @@ export const rows: Rows = {
   '/service Service.read': onMember((db, unknown) => db.read(nothing, unknown)),
   '/service Service.activate': onMember((db, unknown) => db.activate(unknown)),
   '/service Service.resetClock': onMember((db, unknown) => db.resetClock(unknown)),
+  '/service Service.pauseAlarm': onMember((db, unknown) => db.pauseAlarm(unknown)),
+  '/service Service.resumeAlarm': onMember((db, unknown) => db.resumeAlarm(unknown)),
   '/service Service.checkState': onMember((db, unknown) => db.checkState(unknown)),
   '/service Service.repair': onMember((db, unknown) => db.repair({ from: 'n1', ...unknown })),
   '/service Service.cancelRepair': onMember((db, unknown) => db.cancelRepair(unknown)),

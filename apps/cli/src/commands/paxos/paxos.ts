@@ -3,6 +3,7 @@ import { addCommand, type Outcome } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { activateCommandOf } from '../log/activate.js';
 import { addCommandOf, removeCommandOf, replaceCommandOf } from '../log/change.js';
+import { pauseAlarmCommandOf, resumeAlarmCommandOf } from '../log/pause-alarm.js';
 import { repairCommandOf } from '../log/repair.js';
 import { resetClockCommandOf } from '../log/reset-clock.js';
 import { restoreCommandOf } from '../log/restore.js';
@@ -31,6 +32,8 @@ export function addTo(family: Command, context: Context, outcome: Outcome): void
   addCommand(family, activateCommandOf(PAXOS), context, outcome);
   addCommand(family, repairCommandOf(PAXOS), context, outcome);
   addCommand(family, resetClockCommandOf(PAXOS), context, outcome);
+  addCommand(family, pauseAlarmCommandOf(PAXOS), context, outcome);
+  addCommand(family, resumeAlarmCommandOf(PAXOS), context, outcome);
   addCommand(family, backupCommand, context, outcome);
   addCommand(family, restoreCommandOf(PAXOS, 'paxos-wrong-backup', restore), context, outcome);
   addCommand(family, inspectCommand, context, outcome);

@@ -3,6 +3,7 @@ import { addCommand, type Outcome } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { activateCommandOf } from '../log/activate.js';
 import { addCommandOf, removeCommandOf, replaceCommandOf } from '../log/change.js';
+import { pauseAlarmCommandOf, resumeAlarmCommandOf } from '../log/pause-alarm.js';
 import { repairCommandOf } from '../log/repair.js';
 import { resetClockCommandOf } from '../log/reset-clock.js';
 import { restoreCommandOf } from '../log/restore.js';
@@ -27,6 +28,8 @@ export function addTo(family: Command, context: Context, outcome: Outcome): void
   addCommand(family, activateCommandOf(RAFT), context, outcome);
   addCommand(family, repairCommandOf(RAFT), context, outcome);
   addCommand(family, resetClockCommandOf(RAFT), context, outcome);
+  addCommand(family, pauseAlarmCommandOf(RAFT), context, outcome);
+  addCommand(family, resumeAlarmCommandOf(RAFT), context, outcome);
   addCommand(family, backupCommand, context, outcome);
   addCommand(family, inspectCommand, context, outcome);
   addCommand(family, restoreCommandOf(RAFT, 'raft-wrong-backup', restore), context, outcome);

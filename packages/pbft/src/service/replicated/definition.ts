@@ -13,6 +13,10 @@ export function pbftHandlersOf(definition: UncheckedDefinition): Handlers {
     }
   }
 
+  if (definition.alarm !== undefined) {
+    throw outOfRange('alarm', 'omitted, because PBFT services have no trusted clock', definition.alarm);
+  }
+
   const handlers = handlersOf(definition);
   for (const kind of ['commands', 'queries'] as const) {
     for (const [name, given] of Object.entries(definition[kind] ?? {})) {
@@ -31,7 +35,7 @@ export function pbftHandlersOf(definition: UncheckedDefinition): Handlers {
 
 /**
  * Returns a definition with inferred types, in which `this.caller` is the verified client. A definition from
- * `@dsys/raft/service` also runs on PBFT, unless it uses `this.now`, versions or migrations.
+ * `@dsys/raft/service` also runs on PBFT, unless it uses `this.now`, an alarm, versions or migrations.
  *
  * @typeParam C - The commands, by name.
  * @throws TypeError or RangeError if the definition is invalid, or has versions or a migration.

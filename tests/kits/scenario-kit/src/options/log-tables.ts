@@ -121,4 +121,5 @@ export const REPLICATE: OptionTable<Omit<WithIo<ReplicateOptions>, 'nodeOptions'
   checkIntervalMs: [0, 1_000, 60_000],
   allowReplayMismatch: [true, false],
   activation: ['automatic', 'manual'],
+  pauseAlarm: [true, false],
 };

@@ -1,0 +1,215 @@
+/**
+ * Calls the command of a definition's `alarm` when the time that its `at` derives from the state has come.
+ *
+ * Guarantee: while a member leads and serves, a due alarm leads to a call, and that repeats until the alarm is no longer
+ * due. A leader keeps nothing that its successor needs, so a failover, a restart or a restore only delays the call.
+ * `alarm-caller.ts` keeps the call from being early.
+ *
+ * A tick evaluates `at` once, if a command has run since the last time, and once more after each call of its own. If that
+ * call has left work which was already due, the next call follows at once, as long as the calls make progress.
+ */
+
+import { builtInClassOf, wrongType } from '@dsys/codec';
+import type { NodeId } from '@dsys/transport';
+import type { HealthIssue } from '../../driver/telemetry/health.js';
+import type { Clock } from '../../driver/time/clock.js';
+import type { CommandRunner } from '../../replicated/command-runner.js';
+import { type AlarmHandlers, type Handlers, handlersFor } from '../../replicated/definition.js';
+import { messageOf } from '../../replicated/errors.js';
+import type { ServiceMachine } from '../../replicated/service-machine.js';
+import type { Task } from '../member/background-tasks.js';
+import type { LogAccess } from '../member/log-access.js';
+import type { Settings } from '../options.js';
+import type { AlarmCaller } from './alarm-caller.js';
+import { hasProgressed, type Reads, readsOf } from './progress.js';
+
+export const ALARM_TICK_MS = 100;
+export const ALARM_FAILING = 'alarm-failing';
+const MIN_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 10_000;
+/** Duration of an uninterrupted series of calls after which the member warns. */
+const BACKLOG_WARNING_MS = 60_000;
+
+/** The parts of a member that the alarm uses. */
+export interface AlarmContext extends Pick<LogAccess, 'sync'> {
+  readonly id: NodeId;
+  readonly leader: NodeId | null;
+  readonly clock: Clock;
+  readonly settings: Pick<Settings, 'log'>;
+  readonly runner: CommandRunner | null;
+  readonly machine: Pick<ServiceMachine, 'commandIndex' | 'dispatch' | 'now'>;
+}
+
+/** A result of `at`, and the state from which it is derived. */
+interface Evaluation {
+  readonly state: unknown;
+  readonly commandIndex: number;
+  /** Infinity if no alarm is set. */
+  readonly timeMs: number;
+}
+
+interface Failure {
+  readonly detail: string;
+  readonly backoffMs: number;
+  readonly retryAtMs: number;
+}
+
+/** A mistake in the application's alarm. */
+class AlarmFailed extends Error {}
+
+/** Whether any state version that this code can run has an alarm. */
+export const hasAlarm = ({ alarm, previous }: Handlers): boolean =>
+  alarm !== undefined || (previous !== null && hasAlarm(previous.handlers));
+
+export class Alarm implements Task {
+  private readonly context: AlarmContext;
+  private readonly runner: CommandRunner;
+  private readonly caller: Pick<AlarmCaller, 'call'>;
+  private readonly isEnabled: () => boolean;
+  /** Whether this member has applied everything that earlier leaders have committed, such as a pause. */
+  private isCurrent = false;
+  private latest: Evaluation | null = null;
+  private failure: Failure | null = null;
+  private callingSinceMs: number | null = null;
+
+  /** @param isEnabled - Whether this member serves calls, and the alarm is not paused. */
+  constructor(context: AlarmContext, caller: Pick<AlarmCaller, 'call'>, isEnabled: () => boolean) {
+    this.context = context;
+    this.runner = context.runner!;
+    this.caller = caller;
+    this.isEnabled = isEnabled;
+  }
+
+  /** Call it when the leader changes. */
+  reset(): void {
+    this.isCurrent = false;
+    this.latest = null;
+    this.failure = null;
+  }
+
+  /** The leader polls its wall clock, because a timer would miss a step of that clock. */
+  isPending(): boolean {
+    return this.context.leader === this.context.id;
+  }
+
+  async tick(): Promise<void> {
+    if (!this.isCurrent && this.activeAlarm() !== undefined) this.isCurrent = await this.context.sync();
+
+    const alarm = this.activeAlarm();
+    if (alarm === undefined || !this.isCurrent) return this.reset();
+    if (this.failure !== null && this.context.clock.now() < this.failure.retryAtMs) return;
+
+    try {
+      await this.callWhileDue(alarm);
+    } catch (error) {
+      if (!(error instanceof AlarmFailed)) throw error;
+      this.backOff(error.message);
+    } finally {
+      this.callingSinceMs = null;
+    }
+  }
+
+  warnings(): HealthIssue[] {
+    if (this.failure !== null) return [{ code: ALARM_FAILING, detail: this.failure.detail }];
+
+    const callingMs = this.context.clock.now() - (this.callingSinceMs ?? Number.POSITIVE_INFINITY);
+    if (callingMs < BACKLOG_WARNING_MS) return [];
+    const detail = `The alarm has been due for ${Math.floor(callingMs / 1_000)} s, although its command runs without a pause. Let each call do more work, and check that alarm.at then returns a later time.`;
+    return [{ code: 'alarm-backlog', detail }];
+  }
+
+  /** Returns the alarm of the active state version, if this member may run it now. */
+  private activeAlarm(): AlarmHandlers | undefined {
+    const { id, leader, machine } = this.context;
+    if (leader !== id || !this.isEnabled()) return undefined;
+    return handlersFor(this.runner.handlers, machine.dispatch.release.stateVersion)?.alarm;
+  }
+
+  private mayRun(alarm: AlarmHandlers): boolean {
+    return this.isCurrent && this.activeAlarm() === alarm;
+  }
+
+  private async callWhileDue(alarm: AlarmHandlers): Promise<void> {
+    const { clock, machine } = this.context;
+    // No query runs between the slices of a snapshot.
+    const mayRead = (): boolean => this.mayRun(alarm) && !this.runner.serializer.isReading;
+    if (!mayRead()) return;
+
+    let timeMs = this.timeOf(alarm);
+    let reads: Reads | null = null;
+    while (timeMs <= (clock.wallNow?.() ?? Date.now())) {
+      this.callingSinceMs ??= clock.now();
+      if (!(await this.call(alarm, timeMs)) || !mayRead()) return;
+
+      const beforeMs = timeMs;
+      timeMs = this.timeOf(alarm);
+      // Work that became due after the call waits for the next tick, so that it is done in one call.
+      if (timeMs > machine.now) break;
+
+      // Many items can have the same time, so an unchanged time does not prove that the command has done nothing.
+      const before: Reads | null = reads;
+      reads = timeMs === beforeMs ? this.readsOf(alarm) : null;
+      if (before !== null && reads !== null && !hasProgressed(before, reads)) throw noProgress(alarm, timeMs);
+      if (before !== null || reads === null) this.failure = null;
+    }
+    this.failure = null;
+  }
+
+  /** Returns whether the command has run. */
+  private async call(alarm: AlarmHandlers, timeMs: number): Promise<boolean> {
+    const { dispatch } = this.context.machine;
+    const callees = alarm.signatures.map((signature) => ({ name: alarm.command, signature }));
+    const callee = callees.find((each) => dispatch.versionOf('commands', each) !== null);
+    if (callee === undefined) {
+      throw new AlarmFailed(`The alarm is due, but cannot run. ${dispatch.rejectionOf('commands', callees[0]!)}`);
+    }
+
+    try {
+      return await this.caller.call(callee, timeMs, () => this.mayRun(alarm));
+    } catch (error) {
+      throw new AlarmFailed(`The alarm's command has failed, and will be retried: ${messageOf(error)}`);
+    }
+  }
+
+  private timeOf({ at }: AlarmHandlers): number {
+    const { state } = this.runner;
+    const { commandIndex } = this.context.machine;
+    if (this.latest !== null && this.latest.state === state && this.latest.commandIndex === commandIndex) {
+      return this.latest.timeMs;
+    }
+
+    try {
+      this.latest = { state, commandIndex, timeMs: this.runner.withoutChanges(at, (view) => millisecondsOf(at(view))) };
+    } catch (error) {
+      throw error instanceof AlarmFailed ? error : new AlarmFailed(`alarm.at has thrown: ${messageOf(error)}`);
+    }
+    return this.latest.timeMs;
+  }
+
+  private readsOf({ at }: AlarmHandlers): Reads {
+    return this.runner.withoutChanges(null, (view) => readsOf(view, at));
+  }
+
+  private backOff(detail: string): void {
+    const { id, clock, settings } = this.context;
+    if (this.failure === null) settings.log('warn', detail, { node: id, code: ALARM_FAILING });
+
+    const backoffMs = Math.min(this.failure === null ? MIN_BACKOFF_MS : 2 * this.failure.backoffMs, MAX_BACKOFF_MS);
+    this.failure = { detail, backoffMs, retryAtMs: clock.now() + backoffMs };
+  }
+}
+
+/** Rounds up, because `this.now` is an integer. */
+function millisecondsOf(time: unknown): number {
+  if (time === undefined) return Number.POSITIVE_INFINITY;
+
+  const timeMs = builtInClassOf(Object(time)) === 'Date' ? (time as Date).getTime() : time;
+  if (Number.isFinite(timeMs)) return Math.ceil(timeMs as number);
+  const expected = 'a finite number of milliseconds, a valid Date, or undefined if nothing is pending';
+  throw new AlarmFailed(wrongType('the result of alarm.at', expected, timeMs).message);
+}
+
+const noProgress = ({ command }: AlarmHandlers, timeMs: number): AlarmFailed =>
+  new AlarmFailed(
+    `The alarm stays due at ${timeMs}, because "${command}" changes nothing that alarm.at reads. The command must handle what is due at or before this.now.`,
+  );

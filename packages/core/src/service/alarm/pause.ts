@@ -1,0 +1,78 @@
+/**
+ * An operator's pause of the alarm. It is a flag in the registry, so it holds for every leader, across restarts, and in a
+ * backup. A backup that was taken without a pause needs the option `pauseAlarm`, which takes effect before the first call.
+ */
+
+import type { HealthIssue } from '../../driver/telemetry/health.js';
+import { NotApplied } from '../../replicated/errors.js';
+import { ALARM_PAUSE_LEVEL } from '../../replicated/format-level.js';
+import type { Deadline } from '../deadline.js';
+import type { Task } from '../member/background-tasks.js';
+import type { LogAccess } from '../member/log-access.js';
+import type { Settings } from '../options.js';
+
+/** The parts of a member that a pause uses. */
+export interface PauseContext extends Pick<LogAccess, 'registry' | 'system' | 'trySystem'> {
+  readonly family: string;
+  readonly settings: Pick<Settings, 'application' | 'pauseAlarm'>;
+}
+
+export class AlarmPause implements Task {
+  private readonly context: PauseContext;
+  /** Whether the option has paused the alarm on this member, and the log does not have that pause yet. */
+  private isLocal: boolean;
+
+  constructor(context: PauseContext) {
+    this.context = context;
+    this.isLocal = context.settings.pauseAlarm === true;
+  }
+
+  get isPaused(): boolean {
+    return this.isLocal || this.context.registry().isAlarmPaused;
+  }
+
+  private get isSupported(): boolean {
+    return this.context.registry().formatLevel >= ALARM_PAUSE_LEVEL;
+  }
+
+  isPending(): boolean {
+    return this.isLocal && this.isSupported;
+  }
+
+  async tick(): Promise<void> {
+    if (!this.isPending()) return;
+    if (await this.context.trySystem({ type: 'setAlarmPaused', isPaused: true })) this.isLocal = false;
+  }
+
+  async pause(deadline: Deadline): Promise<void> {
+    this.checkService('pauseAlarm');
+    if (!this.isSupported) {
+      throw new NotApplied(
+        'rejected',
+        `pauseAlarm requires format level ${ALARM_PAUSE_LEVEL}, but the cluster is at level ${this.context.registry().formatLevel}. Until it rises, restart each member with pauseAlarm: true.`,
+      );
+    }
+    await this.context.system({ type: 'setAlarmPaused', isPaused: true }, deadline);
+  }
+
+  async resume(deadline: Deadline): Promise<void> {
+    this.checkService('resumeAlarm');
+    if (this.isSupported) await this.context.system({ type: 'setAlarmPaused', isPaused: false }, deadline);
+    this.isLocal = false;
+  }
+
+  warnings(): HealthIssue[] {
+    if (!this.isPaused) return [];
+    const remedy = this.isSupported
+      ? `call resumeAlarm(), or run dsys ${this.context.family} resume-alarm`
+      : 'restart this member without pauseAlarm';
+    return [{ code: 'alarm-paused', detail: `The alarm is paused. To resume it, ${remedy}.` }];
+  }
+
+  private checkService(method: string): void {
+    const { application } = this.context.settings;
+    if (!('initialState' in application) || application.shard !== undefined) {
+      throw new NotApplied('rejected', `${method} requires a replicate() service with commands.`);
+    }
+  }
+}
