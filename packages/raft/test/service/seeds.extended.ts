@@ -1,6 +1,7 @@
 import { testLifeCycle } from '@dsys/scenario-kit/seeds';
 import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
+import * as alarm from '../../sim/raft-alarm.system.js';
 import { judge, options, system } from '../../sim/raft-bootstrap.system.js';
 import * as deploy from '../../sim/raft-deploy.system.js';
 import * as peers from '../../sim/raft-peers.system.js';
@@ -20,6 +21,12 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(acknowledged).toBeGreaterThan(0);
   },
 );
+
+test.each([1, 2, 3])('an alarm is neither early nor missed: npm run sim -- raft-alarm --seed %i', async (seed) => {
+  const { violation, acknowledged } = await simulateService(alarm.system, { ...alarm.options, seed });
+  expect(violation).toBeNull();
+  expect(acknowledged).toBeGreaterThan(0);
+});
 
 test('start-up loses no write and forms one cluster: npm run sim -- raft-startup --seeds 30', async () => {
   let acknowledged = 0;
