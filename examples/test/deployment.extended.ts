@@ -415,7 +415,7 @@ testWith([CURL, OPENSSL], 'following the messages repairs a Date.now() in a comm
   };
   onTestFinished(stopTraffic);
 
-  const advice = /uses Date.now\(\).*a new version that uses this.now.*run \\"(dsys raft repair --from) ID/;
+  const advice = /reads anything but its state.*deploy a new version.*run \\"(dsys raft repair --from) ID/;
   await expect.poll(() => site.log, POLLING).toMatch(advice);
   expect(await rollUnits(site, 'cluster-time', restart, ['--correction'])).toContain('The release is active');
   await site.run({ ...program, command: [...advice.exec(site.log)![1]!.split(' '), 'n1', '--yes'] });

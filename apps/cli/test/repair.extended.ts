@@ -52,7 +52,8 @@ test.each([
   for (const route of ['compare', 'repair', 'cancel-repair'])
     expect(await post(route, { from: 'n2' }, 'wrong')).toBe(401);
   for (const body of [{}, { from: 'n2', checkIndex: -1 }]) expect(await post('repair', body)).toBe(400);
-  expect([(await run('--cancel')).code, await fees()]).toEqual([0, [0, 1, 2]]);
+  expect((await run('--cancel')).code).toBe(0);
+  await expect(fees()).rejects.toMatchObject({ code: 'diverged' });
 
   const { code, out } = await run('--from n2 --yes --json');
   expect([code, JSON.parse(out), await fees()]).toMatchObject([0, { outcome: 'repaired' }, [1, 1, 1]]);

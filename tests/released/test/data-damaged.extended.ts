@@ -107,7 +107,7 @@ describe.each(PROTOCOLS)('0.5.0 on %s', (protocol) => {
     await data.unpackCluster(`${protocol}-three-states`);
     const members = await Promise.all(THREE.map(starterOf(data, protocol, signUpsWith())));
     await until(() => JSON.stringify(members[0].health().warnings).includes('repair({ from'));
-    expect(await plansOf(members)).toEqual([[{ n: 1 }], [PLAN], [{ n: 3 }]]);
+    await expect(plansOf(members)).rejects.toMatchObject({ code: 'diverged' });
 
     await members[0].repair({ from: 'n2' });
     expect(await plansOf(members)).toEqual([[PLAN], [PLAN], [PLAN]]);

@@ -4,7 +4,7 @@ import { THREE } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS } from './clusters-0.1.0.js';
 import { restartEach } from './rolling-upgrade.js';
 import { checkShards } from './upgrade-shards.js';
-import { checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
+import { checkDivergedUpgrade, checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
 
 const PLAN = [
   ...restartEach(THREE, { version: 'current', hasNewCommand: true }),
@@ -27,3 +27,9 @@ describe('an upgrade and a rollback of all members', () => {
 test.each(PROTOCOLS)('members of both versions on %s detect a real divergence between them', (protocol) =>
   checkDivergence(protocol),
 );
+
+describe.each(PROTOCOLS)('an upgraded member on %s refuses if no state has a majority', (protocol) => {
+  test.each(['n1', 'n3'])('and a repair from %s reaches both versions', (donor) =>
+    checkDivergedUpgrade(protocol, donor),
+  );
+});

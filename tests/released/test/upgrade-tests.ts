@@ -145,6 +145,39 @@ export async function checkDivergence(protocol: Protocol): Promise<void> {
   expect([...diverged].sort()).toEqual(THREE);
 }
 
+/** Checks that an upgraded member of a cluster with three states refuses, and that a repair reaches both versions. */
+export async function checkDivergedUpgrade(protocol: Protocol, donor: string): Promise<void> {
+  const [addresses, folder] = [await freeAddresses(), newFolder('released-diverged-')];
+  const start = async (id: string, version: Version) => {
+    const own = { name: 'diverged', id, dir: `${folder}/${id}`, members: addresses, log: () => undefined };
+    const member = await replicateOf(
+      apis[version],
+      protocol,
+    )({
+      ...own,
+      timeoutMs: NO_TIMEOUT_MS,
+      checkIntervalMs: 100,
+      state: { author: '' },
+      commands: { sign: (state) => (state.author = id) },
+    });
+    onTestFinished(() => member.close());
+    return member;
+  };
+  const members = await Promise.all(THREE.map((id) => start(id, 'released')));
+  await until(() => members.every((member) => member.status().formatLevel.active === 6));
+  await members[0].call.sign();
+  await until(() => members.every((member) => JSON.stringify(member.health().warnings).includes('diverged')));
+
+  await members[2].close();
+  members[2] = await start('n3', 'current');
+  await expect(members[2].read((state) => state.author)).rejects.toMatchObject({ code: 'diverged' });
+
+  await members[2].repair({ from: donor });
+  expect(await Promise.all(members.map((member) => member.read((state) => state.author)))).toEqual(
+    Array(3).fill(donor),
+  );
+}
+
 /** Checks that `@dsys/kv` keeps locks exclusive, leases alive, and writes and watches complete. */
 export async function checkKv(plan: Plan): Promise<void> {
   const endpoints = await freeAddresses();

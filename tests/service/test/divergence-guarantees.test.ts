@@ -73,7 +73,7 @@ test('an excluded member does not help a second wrong member to outvote the corr
   await s.until(() => s.isExcluded('n3'));
   await s.add(1);
   await s.advance(1_000);
-  expect(await s.run(s.member('n1').query.count())).toBe(11);
+  expect(s.health('n1').reasons).toMatchObject([{ detail: expect.stringContaining('no state has a majority') }]);
 });
 
 test('core C38: a repaired member stays excluded, also on disk, until a snapshot of the repaired state is durable', async () => {

@@ -265,19 +265,14 @@ test('a member is not repaired from members that differ from each other', async 
   await s.add(-1);
   s.heal();
   await s.until(() => s.logs.some((line) => line.includes('differ from each other')));
-  expect(IDS.map(s.isExcluded)).toEqual([false, false, true]);
+  expect(IDS.map(s.isExcluded)).toEqual([true, true, true]);
   await s.deploy('n3', { ...EDITED, allowReplayMismatch: true });
   await s.advance(500);
   expect([await s.count(), await s.files('n3', 'excluded')]).toEqual([19, []]);
 });
 
-test.each([
-  ['with allowReplayMismatch', { allowReplayMismatch: true }, 0],
-  ['if all members differ', {}, 1],
-  ['if two of four members agree', { ids: [...IDS, 'n4'] }, 1],
-])('%s, a difference causes only a warning', async (_, options, secondFee) => {
-  const s = await withCanary('Raft', { checkIntervalMs: 200, ...options });
-  await s.deploy('n2', withFee(secondFee));
+test('with allowReplayMismatch, a difference causes only a warning', async () => {
+  const s = await withCanary('Raft', { checkIntervalMs: 200, allowReplayMismatch: true });
   await s.add(10);
   await s.advance(800);
   expect([s.warnings('n3'), await s.count(), await s.count('n1')]).toEqual([['diverged'], 15, 10]);

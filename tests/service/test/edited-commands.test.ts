@@ -84,12 +84,15 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
     expect(await countOn('n3')).toBe(15);
   });
 
-  test('if the members never agreed, a mismatch only warns', async () => {
+  test('if the members never agreed, a member with a mismatch starts with a warning, and does not serve', async () => {
     let outside = 0;
-    const { cluster, run, member } = await checkedCluster(withAdd((state) => (state.count = ++outside)));
-    await run(cluster.restart('n3'));
+    // The option keeps the members serving, so that no snapshot precedes the replay.
+    const options = { ...withAdd((state) => (state.count = ++outside)), allowReplayMismatch: true };
+    const { cluster, run, member } = await checkedCluster(options);
+    await run(cluster.restart('n3', { allowReplayMismatch: false }));
     const detail = expect.stringMatching(/already disagreed.*deploy a new version/);
     expect(member('n3').health().warnings).toContainEqual({ code: 'replay-mismatch', detail });
+    expect(member('n3').health().reasons).toMatchObject([{ code: 'excluded' }]);
   });
 
   test('a stored constant and NaNs with different signs cause no false alarm after a restore', async () => {

@@ -265,8 +265,10 @@ describe('a correction of a command that keeps diverging', () => {
     commands: { ...counter.commands, add: [withFee(fee).commands.add, counter.commands.add] },
   });
 
-  test('checkState() says that no majority agrees', async () => {
-    const s = await withThreeStates();
+  test('checkState() says that no majority agrees while a report is missing', async () => {
+    const s = await withFees([0, 1, 2]);
+    await s.run(s.crash('n2'));
+    await s.add(10);
     await expect(s.run(s.member('n1').checkState({ timeoutMs: 500 }))).rejects.toMatchObject({
       code: 'timeout',
       message: expect.stringMatching(/^No majority.*n3 \w{8}/),

@@ -72,8 +72,8 @@ export type NotAppliedCode =
    */
   | 'migration-pending'
   /**
-   * This member's state differs from the majority's, so it refuses calls. Use another member, and check that all
-   * members run the same deterministic code.
+   * No majority shares this member's state, so it refuses calls and reads. Run the same deterministic code on all
+   * members. If no other member serves either, choose the correct state with `repair`.
    */
   | 'diverged'
   /**
@@ -130,8 +130,8 @@ export type OutcomeUnknownCode =
    */
   | 'session-expired'
   /**
-   * This member discarded the result, because its state differs from the majority's. Read the state through another
-   * member, and check that all members run the same deterministic code.
+   * This member discarded the result, because no majority shares its state. Read the state through another member, or
+   * after the `repair`, and check that all members run the same deterministic code.
    */
   | 'diverged'
   /**

@@ -283,6 +283,9 @@ export const encodeReply = (reply: ServiceReply, version = 1): Uint8Array =>
 
 export const decodeReply = (bytes: Uint8Array): ServiceReply & Versioned => f.decodeVersioned(REPLIES, VERSION, bytes);
 
+/** The start of an `unavailable` refusal's detail if a retry on another member cannot help. Clients compare it, so it is frozen. */
+export const NO_MAJORITY = "The members' states have diverged, and no state has a majority.";
+
 export const refusal = (reason: RefusalReason, detail = ''): ServiceReply => ({
   type: 'refused',
   reason,

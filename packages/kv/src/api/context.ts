@@ -77,7 +77,7 @@ export const isClosed = (error: unknown): boolean =>
 /** Whether the store was unreachable or overloaded, as opposed to refusing the request. */
 export const isOutage = (error: unknown): boolean =>
   error instanceof OutcomeUnknown ||
-  (error instanceof NotApplied && ['timeout', 'unavailable', 'overloaded'].includes(error.code));
+  (error instanceof NotApplied && ['timeout', 'unavailable', 'overloaded', 'diverged'].includes(error.code));
 
 /** Whether the store reported that it is full. etcd may have applied the write anyway, so its outcome is unknown. */
 export const isFull = (error: unknown): boolean => error instanceof KvError && error.code === 'quota-exceeded';

@@ -95,6 +95,8 @@ export class EmbeddedBackend implements LocalBackend {
       throw shared.interrupted(replica.signal.aborted ? 'closed' : 'aborted');
     }
 
+    this.checkNotExcluded();
+
     // The copies keep a watch from retaining, or depending on, the caller's buffers.
     const key = request.key.length === 0 ? ZERO_BYTE : new Uint8Array(request.key);
     const own = { ...request, key, end: request.end && new Uint8Array(request.end) };
@@ -125,6 +127,7 @@ export class EmbeddedBackend implements LocalBackend {
     const { leases, local, replica } = this.parts;
     checkLeaseId(id);
     const deadline = this.deadline('renewLease', options);
+    this.checkNotExcluded();
 
     // The holder would not see its turn in a queue, or the deletion of its key, and would keep all others waiting.
     const ttlMs = 1_000 * (local.store.leases.get(id)?.ttlSeconds ?? MAX_TTL_SECONDS);
@@ -150,6 +153,7 @@ export class EmbeddedBackend implements LocalBackend {
     const { leases, local, replica } = this.parts;
     checkLeaseId(id);
     const deadline = this.deadline('leaseStatus', options);
+    this.checkNotExcluded();
     const answer = await leases.send(id, false, deadline);
     if (answer.type === 'missing') return null;
     const { ttlSeconds, remainingSeconds } = answer;
@@ -221,6 +225,12 @@ export class EmbeddedBackend implements LocalBackend {
     const lease = options.ttlSeconds === undefined ? null : this.newLease(options.ttlSeconds, 0n);
     const write = { tag: 0, lease, request: lease === null ? request : withLease(request, lease.id) };
     return this.parts.proposer.write(write, byteCount, deadline, options);
+  }
+
+  /** Guards the calls that pass neither the log nor a read barrier. */
+  private checkNotExcluded(): void {
+    const refusal = this.parts.replica.quarantine.refusal();
+    if (refusal !== null) throw refusal;
   }
 
   private newLease(seconds: number, given: bigint): NewLease {

@@ -64,9 +64,11 @@ export function startEmbedded(
   );
 
   const assemble = (replica: shared.Replica<RaftNode>): Embedded => {
-    const leadingTerm = (): number => (replica.leader === replica.id ? replica.node.leadingTerm() : 0);
+    const isExcluded = (): boolean => replica.quarantine.isExcluded;
+    // The leases in a store that has diverged may be wrong, so its member neither renews nor expires them.
+    const leadingTerm = (): number => (replica.leader === replica.id && !isExcluded() ? replica.node.leadingTerm() : 0);
 
-    local.isRepairing = () => replica.replaceable.isReplacing;
+    local.isExcluded = isExcluded;
     const proposer = new Proposer(settings, local, replica);
     const tryCommand = (command: Command): Promise<boolean> =>
       proposer.submit(command, shared.deadlineIn(clock, ATTEMPT_MS), 'urgent').then(() => true, falseIfExpected);
@@ -110,7 +112,11 @@ export function startEmbedded(
     const warningSources = new Set([() => quotaWarnings(backend.status(), settings.history === null)]);
     member.furtherWarnings = () => [...warningSources].flatMap((source) => source());
 
-    member.tasks.add(TICK_MS, timers);
+    member.tasks.add(TICK_MS, {
+      tick: () => timers.tick(),
+      isPending: () => timers.isPending() || isExcluded(),
+      dueAtMs: () => timers.dueAtMs(),
+    });
     member.tasks.add(TICK_MS, { tick: () => local.reclaim(), isPending: () => local.isReclaimPending });
 
     const compaction = settings.history && new AutoCompaction(settings.history, settings.quotaBytes);

@@ -157,7 +157,7 @@ export class KvMember extends Kv {
   }
 
   /**
-   * Gives all members the store of the member `from`, after the warning `diverged`. A member with another store keeps that
+   * Gives all members the store of the member `from`, if no store has a majority. A member with another store keeps that
    * store in a file, and refuses requests while it copies. Its watches then end with `Compacted`.
    *
    * @throws NotApplied if `from` is not a running voter, or during a repair from another member.

@@ -24,8 +24,8 @@ export class LocalStore {
   readonly machine: KvMachine;
   readonly scheduler: Scheduler;
   readonly watches: WatchHub;
-  /** Whether a repair is replacing the store. */
-  isRepairing: () => boolean = () => false;
+  /** Whether the store has diverged, or a repair is replacing it. */
+  isExcluded: () => boolean = () => false;
   private readonly maxResponseBytes: number;
   private readonly awaited = new Map<number, AwaitedWrite>();
   private lastTag: number;
@@ -41,8 +41,8 @@ export class LocalStore {
         return call && ((store, outcome) => this.complete(call, store, outcome));
       },
       onChanged: () => {
-        // The watchers have followed another history. This error makes them read the keys again.
-        if (this.isRepairing()) this.watches.close(new Compacted(this.store.revision));
+        // The watchers may have followed another history. This error makes them read the keys again.
+        if (this.isExcluded()) this.watches.close(new Compacted(this.store.revision));
         this.watches.update(this.store);
       },
     });

@@ -54,32 +54,75 @@ describe('a cluster', () => {
   test.each<[string, (store: Store) => unknown]>([
     ['value', (store) => store.versions.valueView(store.get(bytes('a'))).fill(0)],
     ['lease', (store) => store.leases.remove([...store.leases.values()][0]!)],
-  ])(
-    'reports a corrupt %s on every member, until a repair, which ends the watches of that member',
-    async (_, corrupt) => {
-      const { leader, a, b, elapse, finish, until } = await virtualCluster();
-      const events = [];
-      b.on('diverged', (event) => events.push(event));
-      await finish(a.backend.grantLease(600, 0n));
-      await finish(a.put('a', 'value'));
-      corrupt(a.backend.parts.local.store);
-      await until(() => [leader, a, b].every((member) => warningsOf(member).includes('diverged')));
-      expect(events).toMatchObject([{ checksums: { [a.id]: expect.any(String) } }]);
-      expect(b.health().warnings[0]!.detail).toContain('dsys kv repair --from');
-      await elapse(500);
-      expect(a.health().ready).toBe(true);
-      const watch = await finish(a.backend.watch({ key: bytes('a') }));
-      const repairing = a.repair({ from: b.id });
-      await until(() => !a.health().ready);
-      for (const use of [() => a.get('a'), () => a.put('a', 'lost')])
-        await expect(finish<unknown>(use())).rejects.toMatchObject({ name: 'NotApplied', code: 'diverged' });
-      await finish(repairing);
-      await expect(finish(watch.next())).rejects.toMatchObject({ name: 'Compacted' });
-      expect([await finish(a.get('a')), a.status().leases]).toEqual([await finish(b.get('a')), 1]);
-      await finish(b.put('a', 'next'));
-      await until(() => warningsOf(b).length === 0);
-    },
-  );
+  ])('excludes a member with a corrupt %s, and repairs it, which ends its watches', async (_, corrupt) => {
+    const { leader, a, b, finish, until } = await virtualCluster();
+    const events = [];
+    b.on('diverged', (event) => events.push(event));
+    await finish(a.backend.grantLease(600, 0n));
+    await finish(a.put('a', 'value'));
+    const watch = await finish(a.backend.watch({ key: bytes('a') }));
+    corrupt(a.backend.parts.local.store);
+    await until(() => [leader, a, b].every((member) => warningsOf(member).includes('diverged')));
+    expect(events).toMatchObject([{ checksums: { [a.id]: expect.any(String) } }]);
+    expect(b.health().warnings[0]!.detail).toContain('dsys kv repair --from');
+    expect([leader, a, b].map((member) => member.health().ready)).toEqual([true, false, true]);
+    for (const use of [() => a.get('a'), () => a.put('a', 'lost')])
+      await expect(finish<unknown>(use())).rejects.toMatchObject({ name: 'NotApplied', code: 'diverged' });
+    await until(() => a.health().ready);
+    await expect(finish(watch.next())).rejects.toMatchObject({ name: 'Compacted' });
+    expect([await finish(a.get('a')), a.status().leases]).toEqual([await finish(b.get('a')), 1]);
+    await finish(b.put('a', 'next'));
+    await until(() => warningsOf(b).length === 0);
+  });
+
+  /** Each follower has another corrupt value, and the leader has the correct one. */
+  async function withThreeStores(prepare: (parts: Awaited<ReturnType<typeof virtualCluster>>) => Promise<unknown>) {
+    const parts = await virtualCluster();
+    const { leader, a, b, finish, until } = parts;
+    await finish(leader.put('a', 'value'));
+    await prepare(parts);
+    for (const [i, member] of [a, b].entries()) {
+      await finish(member.get('a'));
+      const { store } = member.backend.parts.local;
+      store.versions.valueView(store.get(bytes('a'))).fill(i);
+    }
+    await until(() => [leader, a, b].every((member) => !member.health().ready));
+    return parts;
+  }
+
+  test('without a majority refuses all requests but backups, also after a restart, until a repair', async () => {
+    const { cluster, leader, a, finish, elapse } = await withThreeStores(({ a, finish }) =>
+      finish(a.backend.grantLease(600, 7n)),
+    );
+    for (const use of [
+      () => leader.get('a'),
+      () => leader.put('a', 'lost'),
+      () => leader.backend.watch({ key: bytes('a') }),
+      () => leader.backend.renewLease(7n),
+      () => leader.backend.leaseStatus(7n, false),
+    ]) {
+      const message = expect.stringContaining('dsys kv repair --from');
+      await expect(finish<unknown>(use())).rejects.toMatchObject({ code: 'diverged', message });
+    }
+    await elapse(500);
+    expect((await finish(a.backup())).byteLength).toBeGreaterThan(0);
+
+    await finish(Promise.all(['n1', 'n2', 'n3'].map((id) => cluster.restart(id))));
+    const restarted = cluster.member(a.id);
+    expect(restarted.health().ready).toBe(false);
+    await finish(restarted.repair({ from: leader.id }));
+    expect(await finish(restarted.get('a'))).toMatchObject({ value: bytes('value') });
+  });
+
+  test('without a majority expires no lease, and starts its timers again after the repair', async () => {
+    const { leader, finish, elapse, until } = await withThreeStores(({ a, finish }) =>
+      finish(a.backend.grantLease(8, 7n)),
+    );
+    await elapse(8_000);
+    await finish(leader.repair({ from: leader.id }));
+    expect(leader.status().leases).toBe(1);
+    await until(() => leader.status().leases === 0);
+  });
 
   test('raises no alarm through compactions, expiries, restarts, snapshot installs and a raised revision', async () => {
     const checks = vi.spyOn(HashCheck.prototype, 'checksum');

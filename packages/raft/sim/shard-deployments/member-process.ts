@@ -141,12 +141,16 @@ export class MemberProcess {
     const isRepairStep = REPAIR_STEP.test(message);
     if (isRepairStep || level === 'warn') env.note('logs', `${message} ${JSON.stringify(fields)}`);
     if (isRepairStep && site.repairs.isRepairing) this.maybeCrash(String(fields['donor'] ?? env.id));
-    if (message === 'repaired this member') this.isExcluded = false;
+    if (message === 'repaired this member' || message === 'resumed serving') this.isExcluded = false;
     if (message.startsWith('postponing the migration')) env.note('covered', CASES.expired);
-    if (message !== 'excluded this member') return;
+    if (message !== 'excluded this member' && message !== 'stopped serving') return;
     this.isExcluded = true;
-    site.repairs.onExcluded(env.id, String(fields['reason']));
-    const hasCause = env.id === site.canary ? site.mayBeExcluded : site.repairs.hasSupport();
+    const reason = String(fields['reason']);
+    site.repairs.onExcluded(env.id, reason);
+    // Without a majority, the correct members of the canary's shard stop too.
+    const sharesCause =
+      /no majority|no state has a majority/i.test(reason) && this.shard === shardOfMember(site.canary);
+    const hasCause = env.id === site.canary || sharesCause ? site.mayBeExcluded : site.repairs.hasSupport();
     if (!hasCause) env.note(INVARIANTS.exclusion, `${env.id} was excluded`);
     if (this.build === 'edited migration') env.note('covered', CASES.replayed);
   }

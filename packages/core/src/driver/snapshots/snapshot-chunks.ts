@@ -32,6 +32,8 @@ export class SnapshotChunks<V extends ProtocolTypes> {
   private readonly options: SnapshotChunksOptions<V>;
   /** Idle read streams, oldest first. */
   private reads: OpenRead[] = [];
+  /** The snapshot whose latest read was refused. A refusal can last for hours, and is reported only once. */
+  private refusedName: string | null = null;
   private readonly writers = new Map<string, SnapshotWriter>();
   /** The last operation on each name; the next one waits for it. */
   private readonly busy = new Map<string, Promise<void>>();
@@ -95,9 +97,10 @@ export class SnapshotChunks<V extends ProtocolTypes> {
     } catch (error) {
       bytes = null;
       isRefused = refusedReads.has(error as object);
-      this.options.onFailed(name, error);
+      if (!isRefused || name !== this.refusedName) this.options.onFailed(name, error);
     }
 
+    this.refusedName = isRefused ? name : null;
     const read = { type: 'snapshotRead', name, offset, bytes, isLast } as const;
     this.options.post(
       completion(read, (executor, now) => executor.snapshotRead(now, name, offset, read.bytes, isLast, isRefused)),

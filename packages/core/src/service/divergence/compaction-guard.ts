@@ -14,12 +14,12 @@ const NO_OP = { type: 'cancelRepair', repairIndex: 0 } as const;
 
 interface GuardContext extends Pick<LogAccess, 'trySystem'> {
   readonly family: string;
-  readonly quarantine: Pick<Quarantine, 'stage'>;
+  readonly quarantine: Pick<Quarantine, 'isInDispute'>;
 }
 
 /** Call it before a snapshot is completed. If it returns a promise, the snapshot must wait for it, and fail with it. */
 export function guardCompaction(context: GuardContext): Promise<void> | undefined {
-  return context.family === 'paxos' && context.quarantine.stage === 'disputed' ? spreadChosenIndex(context) : undefined;
+  return context.family === 'paxos' && context.quarantine.isInDispute ? spreadChosenIndex(context) : undefined;
 }
 
 /** The first entry brings a quorum's disks up to date, and its votes for the second record the chosen index. */

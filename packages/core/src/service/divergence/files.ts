@@ -34,11 +34,12 @@ export async function writeFile(store: SnapshotStore, name: string, chunks?: Asy
  * Returns the protocol's view of the storage. While `refusal` returns an error, the protocol can read a snapshot only
  * to restore it. Transfers and backups fail, even if they have already begun.
  *
+ * @param refusal - Is told whether the read is for a peer, and not for a backup.
  * @param beforeReceiving - Must resolve before a peer's snapshot is written.
  */
 export function withGuardedSnapshots(
   storage: Storage,
-  refusal: () => Error | null,
+  refusal: (isForPeer: boolean) => Error | null,
   isRestoring: () => boolean,
   beforeReceiving: (index: number) => Promise<void> | undefined,
 ): Storage {
@@ -46,9 +47,10 @@ export function withGuardedSnapshots(
 
   const read: SnapshotStore['read'] = async function* (name, options) {
     // Only a transfer to a peer reads from an offset.
-    if (options?.from === undefined && isRestoring()) return yield* snapshots.read(name, options);
+    const isForPeer = options?.from !== undefined;
+    if (!isForPeer && isRestoring()) return yield* snapshots.read(name, options);
     for await (const chunk of snapshots.read(name, options)) {
-      const error = refusal();
+      const error = refusal(isForPeer);
       if (error !== null) {
         refusedReads.add(error);
         throw error;

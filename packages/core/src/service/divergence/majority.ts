@@ -13,7 +13,12 @@ export interface Tally {
   readonly isIndependent: boolean;
   /** Whether all voters are in the majority. */
   readonly isUnanimous: boolean;
+  /** Whether all voters have reported, including those whose report does not count. */
+  readonly isComplete: boolean;
 }
+
+export const differ = (reports: readonly Checksum[]): boolean =>
+  reports.some(({ checksum }) => checksum !== reports[0]!.checksum);
 
 export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Tally {
   const voters = node.status().members?.voters ?? [];
@@ -30,6 +35,7 @@ export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Ta
     majority,
     isIndependent: isMajority(majority.filter(({ standing }) => standing === 'independent')),
     isUnanimous: majority.length === voters.length,
+    isComplete: voters.every((voter) => registry.checksums.some(({ id }) => id === voter.id)),
   };
 }
 

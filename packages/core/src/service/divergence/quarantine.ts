@@ -3,9 +3,10 @@
  * the stages.
  *
  *     serving ──► diverged or overruled ──state replaced──► replaced ──agreed──► confirmed ──snapshot──► serving
- *        └──────► disputed or unverified ──────────agreed, or chosen as the donor────┘
+ *        ├──────► disputed or unverified ──────────agreed, or chosen as the donor────┘                    ▲
+ *        └──────► undecided ───────────────────────agreed, or chosen as the donor─────────────────────────┘
  *
- * Guarantee: a member of a typed service that has applied the reports of a majority with another checksum answers
+ * Guarantee: a member that has applied the reports of a majority with another checksum answers
  * nothing from that state. The verdict is part of applying the last report, and so precedes all later results. A
  * marker carries it across restarts, and is removed only once a snapshot of the confirmed state is durable. Until
  * the marker is durable, the member takes no snapshot, and the replay of its own report repeats the verdict.
@@ -20,15 +21,16 @@ import type { CommandRunner } from '../../replicated/command-runner.js';
 import { NotApplied } from '../../replicated/errors.js';
 import type { Registry, Standing } from '../../replicated/registry.js';
 import { isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.js';
+import { NO_MAJORITY } from '../../replicated/wire-format.js';
 import type { LogAccess } from '../member/log-access.js';
 import type { Settings } from '../options.js';
 import type { ServiceNode } from '../protocol.js';
 import type { MetricSet } from '../telemetry/metric-set.js';
 import { MARKERS } from './files.js';
-import { tally, type Verdict, verdictOn } from './majority.js';
+import { differ, tally, type Verdict, verdictOn } from './majority.js';
 import { Marker } from './marker.js';
 import { Provenance } from './provenance.js';
-import { EDITED, exclusionRemedy } from './remedies.js';
+import { EDITED, exclusionRemedy, withoutMajorityRemedy } from './remedies.js';
 import { keepState } from './replaced-state.js';
 
 /** The format level from which the reports in a log can exclude a member. */
@@ -40,8 +42,13 @@ export type Stage =
   | 'diverged'
   /** The member has diverged again after a replacement. Its code is the likely cause; see `isReplacementSpent`. */
   | 'halted'
-  /** The majority against it needs a copy, so the member keeps its state and its vote. */
+  /** The majority against it needs a copy, or the start has found none. The member keeps its state and its vote. */
   | 'disputed'
+  /**
+   * The voters differ, and no state has a majority; see `report-wait.ts`. No other member serves either, so this one
+   * still starts, and can be administered and backed up.
+   */
+  | 'undecided'
   /** The state differs from the chosen one, and will be replaced. If the repair is cancelled, it is merely disputed. */
   | 'overruled'
   /** The replay has failed a check that is not conclusive; see `replay-verifier.ts`. */
@@ -72,6 +79,8 @@ export class Quarantine {
   problem = '';
   /** The latest check at which this process had the agreed state. */
   agreedAt = 0;
+  /** Whether the member has stopped serving for lack of a majority, and has yet to take a snapshot of what it served. */
+  isStateUnsaved = false;
   readonly provenance: Provenance;
   private readonly context: QuarantineContext;
   private readonly storage: Pick<Storage, 'boot' | 'snapshots'>;
@@ -105,6 +114,23 @@ export class Quarantine {
     return this.stage !== 'serving';
   }
 
+  /** Whether the lack of a majority would make this member `undecided`. A donor serves by the operator's choice. */
+  get needsMajority(): boolean {
+    const registry = this.context.registry();
+    if (registry.formatLevel < REPAIR_LEVEL || openRepair(registry)?.from === this.context.id) return false;
+    return this.isIn('serving', 'disputed') && !this.isExempt && this.verdict() === null;
+  }
+
+  /** Whether a check has hashed the state since the member's start, or its latest replacement. */
+  get isChecked(): boolean {
+    return this.own !== null && this.own.checksums.length > 0;
+  }
+
+  /** Whether the member keeps its state until a majority or an operator decides, which can take a long time. */
+  get isInDispute(): boolean {
+    return this.isIn('disputed', 'undecided');
+  }
+
   get standing(): Standing {
     if (this.isIn('diverged', 'halted', 'unverified')) return 'suspect';
     return this.provenance.isCopy ? 'copy' : 'independent';
@@ -123,7 +149,8 @@ export class Quarantine {
   get maySnapshot(): boolean {
     if (this.lacksChosenState) return false;
     if (this.stage === 'serving') return true;
-    return this.isIn('confirmed', 'disputed') && !this.disputed.isVolatile && !this.provenance.marker.isVolatile;
+    if (this.disputed.isVolatile || this.provenance.marker.isVolatile) return false;
+    return this.stage === 'confirmed' || this.isInDispute;
   }
 
   get mayReplace(): boolean {
@@ -155,6 +182,18 @@ export class Quarantine {
     } else if (disputed.index !== null) {
       this.exclude('disputed', disputed.index);
     }
+  }
+
+  /**
+   * Call it once the member has caught up, before it serves. If the latest check has found a difference but no majority,
+   * a new check must decide, because the replay may have changed this member's state.
+   */
+  onCaughtUp(): void {
+    const { node, registry } = this.context;
+    const { reports, majority } = tally(registry(), node);
+    if (majority.length > 0 || !this.needsMajority || !(this.isExcluded || differ(reports))) return;
+    this.own = null;
+    this.exclude('disputed', registry().checkIndex, this.disputed);
   }
 
   /** Records this member's result of a state check. */
@@ -205,6 +244,17 @@ export class Quarantine {
     }
   }
 
+  /** Excludes the member because no state has a majority, also after a restart. */
+  markUndecided(): void {
+    const { id, registry, settings } = this.context;
+    const { checkIndex: index } = registry();
+    this.isStateUnsaved ||= this.stage === 'serving';
+    this.stage = 'undecided';
+    this.agreedAt = 0;
+    settings.log('error', 'stopped serving', { node: id, index, reason: this.detail() });
+    if (this.disputed.index === null) this.setMarker(this.disputed, index);
+  }
+
   /** Excludes the member until a new check has judged its replay. That needs no marker either. */
   markUnverified(index: number, cause: string, error: () => Error): void {
     this.own = null;
@@ -215,7 +265,9 @@ export class Quarantine {
   /** Accepts the state, because of the check at this index, or the repair that has chosen this member as its donor. */
   onAgreed(index: number): void {
     this.agreedAt = index;
-    if (this.isExcluded) {
+    if (this.stage === 'undecided' && this.replacement === null) {
+      this.resume();
+    } else if (this.isExcluded) {
       this.stage = 'confirmed';
     } else {
       this.reviewProvenance();
@@ -258,8 +310,13 @@ export class Quarantine {
   }
 
   /** Returns the error for a call or read, or null if the member serves. */
-  readonly refusal = (): NotApplied | null =>
-    this.isExcluded ? new NotApplied('diverged', `${this.detail()} Use another member meanwhile.`) : null;
+  readonly refusal = (): NotApplied | null => {
+    if (this.stage === 'undecided') return new NotApplied('diverged', this.detail());
+    return this.isExcluded ? new NotApplied('diverged', `${this.detail()} Use another member meanwhile.`) : null;
+  };
+
+  /** Like `refusal`, for backups and other administration, which must remain possible if no member serves. */
+  readonly adminRefusal = (): NotApplied | null => (this.stage === 'undecided' ? null : this.refusal());
 
   reasons(): HealthIssue[] {
     return this.isExcluded ? [{ code: 'excluded', detail: this.detail() }] : [];
@@ -280,8 +337,7 @@ export class Quarantine {
 
   /** Whether only an operator's repair can exclude this member. */
   private get isExempt(): boolean {
-    const { runner, settings } = this.context;
-    return !this.isExcluded && (runner === null || settings.allowReplayMismatch === true);
+    return !this.isExcluded && this.context.settings.allowReplayMismatch === true;
   }
 
   /**
@@ -339,9 +395,24 @@ export class Quarantine {
     if (stage === this.stage) return;
     this.stage = stage;
     this.agreedAt = 0;
-    this.problem = `${differenceAt(index)} ${cause ?? settings.stateCheck?.cause ?? EDITED}`;
+    this.isStateUnsaved = false;
+    const finding =
+      stage === 'disputed' ? `No majority has this member's state at log index ${index}.` : differenceAt(index);
+    this.problem = `${finding} ${cause ?? settings.stateCheck?.cause ?? EDITED}`;
     settings.log('error', 'excluded this member', { node: id, index, reason: this.detail() });
-    if (marker === null) return;
+    if (marker !== null) this.setMarker(marker, index);
+  }
+
+  /** Serves at once. The state is the one that the disk already has, so it needs no snapshot. */
+  private resume(): void {
+    this.clearMarkers(); // The repair removes their files.
+    this.stage = 'serving';
+    this.isStateUnsaved = false;
+    this.reviewProvenance();
+    this.context.settings.log('info', 'resumed serving', { node: this.context.id });
+  }
+
+  private setMarker(marker: Marker, index: number): void {
     marker.index = index;
     this.storeMarkers().catch(() => undefined); // The repair retries it.
   }
@@ -352,7 +423,9 @@ export class Quarantine {
   }
 
   private detail(): string {
-    return `${this.problem} ${exclusionRemedy(this.stage, this.context.registry(), this.context.family)}`;
+    const { id, family, registry } = this.context;
+    if (this.stage === 'undecided') return `${NO_MAJORITY} ${withoutMajorityRemedy(id, registry(), family)}`;
+    return `${this.problem} ${exclusionRemedy(this.stage, registry(), family)}`;
   }
 }
 

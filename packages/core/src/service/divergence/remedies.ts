@@ -1,5 +1,6 @@
 /** The remedies that a member prints if states differ. */
 
+import type { NodeId } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/telemetry/health.js';
 import type { Checksum, Registry } from '../../replicated/registry.js';
 import { openRepair } from '../../replicated/repairs.js';
@@ -8,7 +9,7 @@ import type { Stage } from './quarantine.js';
 export const EDITED =
   'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies.';
 export const CORRECTION =
-  'If a command uses Date.now() or Math.random(), deploy a new version that uses this.now or this.random(), as in commands: { name: [old, corrected] }.';
+  'If a command reads anything but its state and arguments, such as randomUUID() or a variable, deploy a new version that does not, as in commands: { name: [old, corrected] }.';
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
 
 /**
@@ -19,10 +20,29 @@ export const CANCEL = 'call cancelRepair(), or run the repair command with --can
 export const chooseState = (family: string): string =>
   `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
 
+/** Says how the cluster serves again if no state has a majority. */
+export function withoutMajorityRemedy(id: NodeId, registry: Registry, family: string): string {
+  const repair = openRepair(registry);
+  const choice = `${chooseState(family)}. See the guide "Divergence and repair".`;
+  if (repair === null) {
+    const correction =
+      'If a command was edited or is not deterministic, deploy the correction to all members, without waiting until they are ready. ';
+    return `Start any member that is down. ${family === 'kv' ? '' : correction}If there is still no majority, ${choice}`;
+  }
+  if (repair.waitingFor.includes(id)) return `${awaitedState(repair.from)} If ${repair.from} is lost, ${CANCEL}.`;
+  return `The repair from ${repair.from} is still open, so ${CANCEL}. Correct the cause of the new difference, and ${choice}`;
+}
+
+const awaitedState = (from: NodeId): string =>
+  `It serves again once it has the state of ${from}, which an operator has chosen.`;
+
 /** Says what an excluded member waits for. */
 export function exclusionRemedy(stage: Stage, registry: Registry, family: string): string {
   const repair = openRepair(registry);
   const choice = chooseState(family);
+  if (stage === 'halted' && family === 'kv') {
+    return 'It had already been repaired, so it stays excluded. Check the memory and disk of its machine, and restart it.';
+  }
   if (stage === 'halted') {
     const next = repair === null ? `Then ${choice}.` : 'The repair continues once all members have that version.';
     return (
@@ -31,9 +51,9 @@ export function exclusionRemedy(stage: Stage, registry: Registry, family: string
       `${next} See the guide "Divergence and repair".`
     );
   }
-  if (repair !== null) return `It serves again once it has the state of ${repair.from}, which an operator has chosen.`;
+  if (repair !== null) return awaitedState(repair.from);
   if (stage === 'disputed') {
-    return `It keeps its state, because the members that differ may have copied a wrong one. Run the same code on all members, and ${choice}.`;
+    return `It keeps its state, because the members that differ may be wrong, or may have copied a wrong one. Run the same code on all members, and ${choice}.`;
   }
   if (stage === 'unverified') {
     return `If a command was edited, restart it with the previous code. Otherwise, ${choice}.`;

@@ -12,7 +12,7 @@ import type { LogAccess } from '../member/log-access.js';
 import { durableSnapshot, type SnapshotContext } from '../member/snapshots.js';
 import type { StateCheck } from '../member/state-check.js';
 import type { ServiceNode } from '../protocol.js';
-import { tally } from './majority.js';
+import { differ, tally } from './majority.js';
 import type { Quarantine } from './quarantine.js';
 import type { ReplaceableMachine, StateCopy } from './replaceable-machine.js';
 import type { StateTransfer } from './state-transfer.js';
@@ -59,11 +59,12 @@ export class Repair {
 
     if (this.chosen?.from === id) {
       await this.attempt(() => this.acceptChoice());
-    } else if (quarantine.isExcluded) {
+    } else if (quarantine.isExcluded && quarantine.stage !== 'undecided') {
       await this.transferLeadership();
     }
 
     if (this.needsVerdict()) await this.attempt(() => this.confirm());
+    if (quarantine.isStateUnsaved && quarantine.maySnapshot) await this.attempt(() => this.saveState());
     if (quarantine.stage === 'confirmed' && !quarantine.lacksChosenState) await this.attempt(() => this.readmit());
     if (repairAwaiting(registry(), id) !== null) await this.attempt(() => this.confirmChoice());
     if (quarantine.mayReplace) await this.replace();
@@ -102,6 +103,7 @@ export class Repair {
     if (quarantine.isIn('diverged', 'halted', 'overruled')) return false;
     if (quarantine.lacksChosenState) return isDonorReady(registry().repair!);
     if (quarantine.stage === 'replaced') return true;
+    if (quarantine.stage === 'undecided') return !quarantine.isChecked;
     return quarantine.isIn('disputed', 'unverified') && !quarantine.hasVerdict;
   }
 
@@ -181,7 +183,7 @@ export class Repair {
     const hasMajority = await this.until(() => {
       const { reports, majority, isIndependent } = tally(registry(), node);
       const own = registry().checksums.find((report) => report.id === id);
-      isUnanimous &&= reports.every(({ checksum }) => checksum === reports[0]!.checksum);
+      isUnanimous &&= !differ(reports);
       if (reports.length > 0) donors = majority.length > 0 ? majority : reports;
       return isIndependent || majority.some(({ checksum }) => checksum === own?.checksum);
     });
@@ -206,6 +208,12 @@ export class Repair {
     await quarantine.readmit();
     this.failures = 0;
     this.lastError = '';
+  }
+
+  /** Keeps the state for the operator's choice. After a restart, a nondeterministic command would replay with other results. */
+  private async saveState(): Promise<void> {
+    await this.snapshot();
+    this.context.quarantine.isStateUnsaved = false;
   }
 
   private async snapshot(): Promise<void> {

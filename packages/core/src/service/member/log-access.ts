@@ -9,6 +9,8 @@ export interface LogAccess {
   sync(): Promise<boolean>;
   /** Resolves once the local state is up to date, or with `isStale` merely readable. Rejects at the deadline. */
   barrier(deadline: Deadline, isStale?: boolean): Promise<void>;
+  /** Like `barrier`, for backups and other administration. It also passes if all members refuse calls for lack of a majority. */
+  adminBarrier(deadline: Deadline, isStale?: boolean): Promise<void>;
   /** Applies a system command. Resolves with false after a short timeout. */
   trySystem(command: SystemCommand): Promise<boolean>;
   /** Applies a system command, or rejects at the deadline. */

@@ -43,7 +43,7 @@ describe('the quarantine', () => {
     ['a', 'ab-b', {}, 'serving'],
     ['a', 'abb-', { voters: 4 }, 'serving'],
     ['a', 'abb', { formatLevel: 4 }, 'serving'],
-    ['a', 'abb', { isTyped: false }, 'serving'],
+    ['a', 'abb', { isTyped: false }, 'diverged'],
     ['b', 'abb', {}, 'serving'],
     [null, '-bb', {}, 'serving'],
     [null, 'abb', { incarnation: 10 }, 'diverged'],

@@ -42,7 +42,7 @@ function membership({
     signal: stopping.signal,
     node: { status: () => ({ leader: 'n1', members: { voters: peers(...voters), learners: peers('learner') } }) },
     registry: () => registry,
-    async barrier() {},
+    async adminBarrier() {},
     async system(command: SystemCommand) {
       commands.push(command.type);
       registry = applySystemCommand(registry, rival ?? command, 9);

@@ -13,7 +13,7 @@ const RETRY_MS = 50;
 
 export async function backUp({ service, replica, clock }: Embedded, deadline: shared.Deadline): Promise<KvBackup> {
   for (;;) {
-    await replica.barrier(deadline);
+    await replica.adminBarrier(deadline);
     const result = await shared.withSignal(clock, deadline, (signal) =>
       service.node.backup({ signal }).catch((error: unknown) => {
         if (signal.aborted || replica.signal.aborted) return null;

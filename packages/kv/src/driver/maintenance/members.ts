@@ -31,7 +31,7 @@ const RETRY_MS = 20;
 /** Resolves once this member knows `to` as the leader. */
 export async function transferLeadership(embedded: Embedded, to: NodeId, deadline: shared.Deadline): Promise<void> {
   const { service, replica, clock } = embedded;
-  await replica.barrier(deadline);
+  await replica.adminBarrier(deadline);
   if (service.leader === to) return;
 
   await embedded.prepareHandover(deadline);

@@ -17,6 +17,7 @@ import { REPAIR_CASES, Repairs } from './repairs.js';
 /** The steps of a repair, by the start of their log message. */
 const STEPS = {
   'excluded this member': 'its exclusion',
+  'stopped serving': 'finding no majority',
   'stored the exclusion': 'storing its exclusion',
   'copying the state': 'the start of a transfer',
   'The replaced state is kept': 'keeping its state',
@@ -35,6 +36,7 @@ const CASES = {
   repaired: 'a member is repaired',
   refused: 'an excluded member refuses a call',
   withheld: 'an excluded member computes a result that no caller may get',
+  resumed: 'a member that had no majority serves again with its own state',
   donor: 'a donor crashes during a transfer',
 } as const;
 
@@ -94,10 +96,17 @@ export class Observer {
     const log = (level: string, message: string, fields: Readonly<Record<string, unknown>>): void => {
       const step = Object.entries(STEPS).find(([start]) => message.startsWith(start))?.[1];
       if (step !== undefined || level !== 'info') env.note('logs', `${message} ${JSON.stringify(fields)}`);
-      if (step === 'its exclusion') {
-        this.onExcluded(id, String(fields['reason']), verdict > 0);
+      if (step === 'its exclusion') this.onExcluded(id, String(fields['reason']), verdict > 0);
+      if (step === 'finding no majority' && this.lastEdit === 0) violated(`${id} stops serving, but no edit has run.`);
+      if (step === 'its exclusion' || step === 'finding no majority') {
         isExcluded = true;
         verdict = this.lastEdit;
+      }
+
+      if (message === 'resumed serving') {
+        isExcluded = false;
+        this.onReadmitted(id);
+        covered(CASES.resumed);
       }
 
       if (step === undefined || !(isExcluded || this.repairs.isRepairing)) return;
@@ -128,7 +137,9 @@ export class Observer {
     this.exclusions++;
     this.repairs.onExcluded(id, reason);
 
-    if (!this.canaries.has(id) && !this.repairs.hasSupport()) {
+    // A member that starts while the states differ without a majority waits for a new check.
+    const isInDispute = this.lastEdit > 0 && reason.startsWith('No majority');
+    if (!this.canaries.has(id) && !this.repairs.hasSupport() && !isInDispute) {
       violated(`${id} is in the majority, but was excluded: ${reason}`);
     }
 

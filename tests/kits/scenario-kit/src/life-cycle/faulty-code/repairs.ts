@@ -121,7 +121,8 @@ export class Repairs<State> {
 
   /** Call it when a member logs its exclusion. */
   onExcluded(id: string, reason: string): void {
-    if (this.faultOn(id) === '' && reason.includes('keeps its state')) this.checks.covered(REPAIR_CASES.disputed);
+    if (this.faultOn(id) === '' && this.hasSupport() && reason.includes('keeps its state'))
+      this.checks.covered(REPAIR_CASES.disputed);
   }
 
   /** Does what the CLI does, in the process of the member `via`. The operator mostly knows which state is correct. */
@@ -134,7 +135,9 @@ export class Repairs<State> {
     const options = { timeoutMs: 5_000 };
     const { index, states = [] } = await routes.compare(options);
     const shown = states.filter(({ id, checksum }) => checksum && this.faultOn(id) !== undefined).map(({ id }) => id);
-    if (shown.length === 0 || shown.length + this.refusals.size < states.length) return;
+    // Without a majority, a member that needs a snapshot gets one only during the repair, and cannot report before.
+    const mayWait = !member.isUndecided && shown.length + this.refusals.size < states.length;
+    if (shown.length === 0 || mayWait) return;
 
     const correct = shown.filter((id) => this.faultOn(id) === '');
     // The operator never accepts a wrong migration, whose fault names no member.
