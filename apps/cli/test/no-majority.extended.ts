@@ -2,6 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { statSync } from 'node:fs';
+import { openKv } from '@dsys/kv';
+import { serveEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
@@ -94,4 +96,32 @@ test.each([
   await expect.poll(async () => (await run(`${family} status --json`)).out, POLL).toMatch(/"order":2/);
   expect(await ask('n2', 'order')).toBe('order 1');
   for (const id of ids) expect(await ask(id, 'read')).toEqual([acknowledged, 'order 1']);
+});
+
+test('dsys kv status fails while two stores differ, and the repair that it prints ends that', async () => {
+  const folder = newFolder('dsys-no-majority-');
+  const address = async () => `127.0.0.1:${await freePort()}`;
+  const members = { n1: await address(), n2: await address() };
+  const admin = { listen: await address(), token: TOKEN };
+  const start = async (id: string, options = {}) => {
+    const kv = await openKv({ name: 'store', id, dir: `${folder}/${id}`, members, log() {}, ...options });
+    onTestFinished(() => kv.close());
+    return kv;
+  };
+  const [n1, n2] = await Promise.all([start('n1', { admin }), start('n2')]);
+  await n2.put('key', 'value');
+  const { store } = n2.backend.parts.local;
+  store.versions.valueView(store.get(new TextEncoder().encode('key'))).fill(0);
+  await expect.poll(() => [n1, n2].map((kv) => kv.health().ready), POLL).toEqual([false, false]);
+
+  const server = await serveEtcd(n2, { listen: '127.0.0.1:0' });
+  onTestFinished(() => server.close());
+  const run = (line: string) => dsys(`${line} --endpoints ${server.url}`);
+  const { code, out } = await run('kv status');
+  expect(code).toBe(1);
+
+  const repair = /run "dsys (kv repair --from) ID"/.exec(out.replace(/\s+/g, ' '))![1];
+  const repaired = await dsys(`${repair} n1 --yes --url http://${admin.listen}`, { env: { DSYS_ADMIN_TOKEN: TOKEN } });
+  expect([repaired.code, (await run('kv status')).code, (await run('kv get key')).out]).toEqual([0, 0, 'value\n']);
+  await expect.poll(async () => (await run('kv members --json')).out, POLL).toContain(server.url);
 });

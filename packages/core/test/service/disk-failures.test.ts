@@ -67,7 +67,7 @@ test('a repaired member stays excluded until its marker has been removed, and th
       on: () => () => {},
     },
   };
-  const quarantine = new Quarantine(context as never, storage, 1);
+  const quarantine = new Quarantine({ ...context, tasks: { wake: vi.fn() } } as never, storage, 1);
   const repair = new Repair({ ...context, quarantine } as never, { reportTimeoutMs: 100 });
   const afterTick = async () => {
     await Promise.all([repair.tick(), advance(1_000)]);

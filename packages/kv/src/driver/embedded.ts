@@ -112,11 +112,7 @@ export function startEmbedded(
     const warningSources = new Set([() => quotaWarnings(backend.status(), settings.history === null)]);
     member.furtherWarnings = () => [...warningSources].flatMap((source) => source());
 
-    member.tasks.add(TICK_MS, {
-      tick: () => timers.tick(),
-      isPending: () => timers.isPending() || isExcluded(),
-      dueAtMs: () => timers.dueAtMs(),
-    });
+    member.tasks.add(TICK_MS, timers);
     member.tasks.add(TICK_MS, { tick: () => local.reclaim(), isPending: () => local.isReclaimPending });
 
     const compaction = settings.history && new AutoCompaction(settings.history, settings.quotaBytes);

@@ -22,6 +22,7 @@ import { NotApplied } from '../../replicated/errors.js';
 import type { Registry, Standing } from '../../replicated/registry.js';
 import { isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.js';
 import { NO_MAJORITY } from '../../replicated/wire-format.js';
+import type { BackgroundTasks } from '../member/background-tasks.js';
 import type { LogAccess } from '../member/log-access.js';
 import type { Settings } from '../options.js';
 import type { ServiceNode } from '../protocol.js';
@@ -63,6 +64,8 @@ export interface QuarantineContext extends Pick<LogAccess, 'registry'> {
   readonly node: Pick<ServiceNode, 'status'>;
   readonly runner: Pick<CommandRunner, 'serializer'> | null;
   readonly settings: Pick<Settings, 'allowReplayMismatch' | 'log' | 'stateCheck'>;
+  /** They are woken when the member stops or resumes serving, which can happen without an entry in the log. */
+  readonly tasks: Pick<BackgroundTasks, 'wake'>;
 }
 
 interface OwnCheck {
@@ -253,6 +256,7 @@ export class Quarantine {
     this.agreedAt = 0;
     settings.log('error', 'stopped serving', { node: id, index, reason: this.detail() });
     if (this.disputed.index === null) this.setMarker(this.disputed, index);
+    this.context.tasks.wake();
   }
 
   /** Excludes the member until a new check has judged its replay. That needs no marker either. */
@@ -266,7 +270,9 @@ export class Quarantine {
   onAgreed(index: number): void {
     this.agreedAt = index;
     if (this.stage === 'undecided' && this.replacement === null) {
-      this.resume();
+      // The state is the one that the disk already has, so it needs no snapshot. The repair removes the markers' files.
+      this.clearMarkers();
+      this.serve('resumed serving');
     } else if (this.isExcluded) {
       this.stage = 'confirmed';
     } else {
@@ -304,9 +310,7 @@ export class Quarantine {
     this.clearMarkers();
     await this.storeMarkers();
     if (!this.isIn('confirmed')) return;
-    this.stage = 'serving';
-    this.reviewProvenance();
-    this.context.settings.log('info', 'repaired this member', { node: this.context.id });
+    this.serve('repaired this member');
   }
 
   /** Returns the error for a call or read, or null if the member serves. */
@@ -403,13 +407,13 @@ export class Quarantine {
     if (marker !== null) this.setMarker(marker, index);
   }
 
-  /** Serves at once. The state is the one that the disk already has, so it needs no snapshot. */
-  private resume(): void {
-    this.clearMarkers(); // The repair removes their files.
+  private serve(message: string): void {
+    const { id, settings, tasks } = this.context;
     this.stage = 'serving';
     this.isStateUnsaved = false;
     this.reviewProvenance();
-    this.context.settings.log('info', 'resumed serving', { node: this.context.id });
+    settings.log('info', message, { node: id });
+    tasks.wake();
   }
 
   private setMarker(marker: Marker, index: number): void {

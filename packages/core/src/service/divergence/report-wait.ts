@@ -6,7 +6,6 @@
  * results. A voter that is slow or down changes nothing while the other reports are equal, or form a majority.
  */
 import type { Clock } from '../../driver/time/clock.js';
-import type { BackgroundTasks } from '../member/background-tasks.js';
 import type { LogAccess } from '../member/log-access.js';
 import type { StateCheck } from '../member/state-check.js';
 import type { ServiceNode } from '../protocol.js';
@@ -16,7 +15,6 @@ import type { Quarantine } from './quarantine.js';
 /** The parts of a member that the wait uses. */
 export interface ReportWaitContext extends Pick<LogAccess, 'registry' | 'sync'> {
   readonly clock: Clock;
-  readonly tasks: Pick<BackgroundTasks, 'wake'>;
   readonly node: Pick<ServiceNode, 'status'>;
   readonly quarantine: Pick<
     Quarantine,
@@ -72,6 +70,5 @@ export class ReportWait {
   private decide(): void {
     this.sinceMs = null;
     this.context.quarantine.markUndecided();
-    this.context.tasks.wake(); // A timeout is not an entry in the log.
   }
 }

@@ -21,6 +21,7 @@ describe('the quarantine', () => {
       node: { status: () => ({ members }) },
       runner: isTyped ? { serializer: { error: null } } : null,
       settings: { log: vi.fn() },
+      tasks: { wake: vi.fn() },
       registry: () => registry,
     };
     const quarantine = new Quarantine(context as never, storage, incarnation);

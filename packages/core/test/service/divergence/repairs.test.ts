@@ -92,7 +92,14 @@ describe('the registry', () => {
 /** `check` runs the next check, from index 21, in which n1 computes the checksum `a` unless it replays. */
 function memberWith(storage = openMemory()) {
   const registry = { ...BASE };
-  const context = { id: 'n1', node, runner: { serializer: {} }, settings: { log: vi.fn() }, registry: () => registry };
+  const context = {
+    id: 'n1',
+    node,
+    runner: { serializer: {} },
+    settings: { log: vi.fn() },
+    tasks: { wake: vi.fn() },
+    registry: () => registry,
+  };
   const quarantine = new Quarantine(context as never, storage, 1);
   const change = (fields: Partial<Registry>): string => {
     Object.assign(registry, fields);

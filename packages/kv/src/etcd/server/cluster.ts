@@ -12,8 +12,23 @@ import type { Call, Handlers, ServerContext } from './handlers.js';
 const CLIENT_URLS = 'client-urls/';
 const clientUrlsItem = (memberId: bigint): string => CLIENT_URLS + memberId.toString(16);
 
-/** Makes a member's client URLs known to the others, and drops those of former members. */
+const PUBLISH_RETRY_MS = 1_000;
+
+/**
+ * Makes a member's client URLs known to the others, and drops those of former members. A member that has diverged does
+ * that after its repair, because its server must start and report the problem.
+ */
 export async function publishClientUrls(member: KvMember, urls: readonly string[]): Promise<void> {
+  try {
+    await storeClientUrls(member, urls);
+  } catch (error) {
+    const isRefusal = error instanceof NotApplied || error instanceof OutcomeUnknown;
+    if (!isRefusal || error.code !== 'diverged') throw error;
+    setTimeout(() => publishClientUrls(member, urls).catch(() => undefined), PUBLISH_RETRY_MS).unref();
+  }
+}
+
+async function storeClientUrls(member: KvMember, urls: readonly string[]): Promise<void> {
   const { backend } = member;
   const [name, value] = [clientUrlsItem(member.memberId), JSON.stringify(urls)];
   if (backend.metadata().get(name) === value) return;
