@@ -423,7 +423,7 @@ export const mutants: readonly Mutant[] = [
     id: 'C41',
     sentence: 'A restored shard stays open until its first command.',
     file: 'src/shards/member.ts',
-    find: 'await service.with({ timeoutMs: MAX_TIMER_MS, ...(startSignal && { signal: startSignal }) }).call.$time();',
+    find: 'await call.$time().catch(unlessDiverged);',
     replace: '',
     killedBy: ['../../tests/service/test/shards-guarantees.test.ts'],
     regression: 'C41: a restored shard is closed',

@@ -238,10 +238,10 @@ test('a state of many chunks is repaired despite lost frames, and no concurrent 
   s.faults.isLost = ({ channel }) => channel === 'repair' && [4, 7].includes(++frames);
   let writes = 0;
   for (; s.isExcluded() && writes < 100; writes++) {
-    await expect(s.run(s.member('n1').call.addThenThrow())).rejects.toThrow('out of stock');
+    await s.run(s.member('n1').call.keep(writes));
     await s.advance(100);
   }
-  expect(await s.count()).toBe(10 + writes);
+  expect(await s.run(s.member('n3').read(({ count, things }) => [count, things.length]))).toEqual([10, 1 + writes]);
 });
 
 test('a member whose state alone cannot be serialized is repaired', async () => {
