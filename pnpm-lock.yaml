@@ -138,6 +138,9 @@ catalogs:
     gryadka:
       specifier: 1.61.8
       version: 1.61.8
+    immer:
+      specifier: 11.2.26
+      version: 11.2.26
     ioredis:
       specifier: 5.11.1
       version: 5.11.1
@@ -1131,6 +1134,9 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      immer:
+        specifier: 'catalog:'
+        version: 11.2.26
 
   packages/sim:
     dependencies:
@@ -4259,6 +4265,9 @@ packages:
   ignore@5.3.2:
     resolution: {integrity: sha512-hsBTNUqQTDwkWtcdYI2i06Y/nUBEsNEDJKjWdigLvegy8kDuJAS8uRlpkkcQpyEXL0Z/pjDy5HBmMjRCJ2gq+g==}
     engines: {node: '>= 4'}
+
+  immer@11.2.26:
+    resolution: {integrity: sha512-NHZ1azJ8XTJY0eShnZuSFlvWY+jwtmpx1J69sXHssT9Fl9teTT1en/Majtd/2Ya6JlQwdlwBgKXECybMjgPdqw==}
 
   inherits@2.0.4:
     resolution: {integrity: sha512-k/vGaX4/Yla3WzyMCvTQOXYeIHvqOKtnqBduzTHpzpQZzAskKMhZ2K+EnBiSM9zGSoIFeMpXKxa4dYeZIQqewQ==}
@@ -7798,6 +7807,8 @@ snapshots:
       safer-buffer: 2.1.2
 
   ignore@5.3.2: {}
+
+  immer@11.2.26: {}
 
   inherits@2.0.4: {}
 

@@ -28,7 +28,7 @@ describe.each(PROTOCOL_NAMES)('batches on %s', (protocol) => {
         count + 1,
         'CommandFailed command-failed',
         'NotApplied unsupported-command',
-        count + 3,
+        count + 2,
       ]);
     }
   });

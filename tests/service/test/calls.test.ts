@@ -51,12 +51,12 @@ describe.each(PROTOCOLS)('calls on %s', (_, testCluster) => {
     expect(new Set(await run(Promise.all(calls))).size).toBe(2_500);
   });
 
-  test('a command that throws rejects its caller, and all replicas keep its changes and keep running', async () => {
+  test('a command that throws rejects its caller, and all replicas undo its changes and keep running', async () => {
     const { run, member } = await virtualCluster(testCluster);
     const error = await run(member('n1').call.addThenThrow()).catch((thrown) => thrown);
     expect(error).toBeInstanceOf(CommandFailed);
     expect(error.cause).toEqual({ name: 'RangeError', message: 'out of stock', code: 'sold-out' });
-    for (const id of IDS) expect(await run(member(id).read((state) => state.count))).toBe(1);
+    for (const id of IDS) expect(await run(member(id).read((state) => state.count))).toBe(0);
   });
 
   test('a stack overflow stops the node', async () => {
@@ -308,7 +308,7 @@ describe.each(PROTOCOLS)('rolling deployments on %s', (_, testCluster) => {
 
   test('a state that cannot be serialized causes a warning, and the cluster keeps running', async () => {
     const options = withCommands({ double: (state: { things: unknown[] }) => void state.things.push(/a/) });
-    const { run, advance, member } = await virtualCluster(testCluster, options);
+    const { run, advance, member } = await virtualCluster(testCluster, { ...options, maxFormatLevel: 6 });
     await run(callOf(member('n1')).double());
     member('n1').node.takeSnapshot();
     await advance(100);

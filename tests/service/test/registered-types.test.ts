@@ -194,7 +194,11 @@ test('strict checks see into a sketch, and detect a type that does not round-tri
     state: { users: visitorsOf(), other: {} },
     commands: {
       merge: ({ users }, more: HyperLogLog) => void users.merge(more),
-      addTime: ({ users }) => void users.add(Date.now()),
+      addRandom: ({ users }) => void users.add(crypto.randomUUID()),
+      addThenThrow({ users }) {
+        users.add('eve');
+        throw new Error('refused');
+      },
       storeLossy: (state) => void Object.assign(state, { other: Int8Array.of(1, 2) }),
     },
   });
@@ -202,7 +206,8 @@ test('strict checks see into a sketch, and detect a type that does not round-tri
   const db = cluster.member('n1');
   await run((await run(cluster.connect())).call.merge(visitorsOf('ann')));
   await expect(run(db.read(({ users }) => users.add('bob')))).rejects.toThrow('changed state.users');
-  await expect(run(db.call.addTime())).rejects.toThrow('differ in state.users');
+  await expect(run(db.call.addRandom())).rejects.toThrow('differ in state.users');
+  await expect(run(db.call.addThenThrow())).rejects.toThrow(/changed state.users and then failed.*registered class/);
   await expect(run(db.call.storeLossy())).rejects.toThrow('"lossy" has other bytes after a round trip');
   await expect(run(cluster.close())).rejects.toMatchObject({ code: 'strict-check-failed' });
 });

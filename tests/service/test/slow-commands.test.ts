@@ -110,7 +110,8 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
 
     const [all, ...others] = await s.run(Promise.all(members.map((db) => db.query.all())));
     expect(others).toEqual([all, all]);
-    const rows = all.toSorted(([a], [b]) => a - b);
-    expect(results).toEqual(rows.map((row, n) => (n % 7 === 0 ? `draw failed: ${n}` : row)));
+    const rows = new Map(all.map((row) => [row[0], row]));
+    expect(results).toEqual(results.map((_, n) => rows.get(n) ?? `draw failed: ${n}`));
+    expect([...rows.keys()].filter((n) => n % 7 === 0)).toEqual([]);
   });
 });

@@ -23,7 +23,7 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   test('if the state cannot be serialized, snapshot() rejects with the path, and close() warns', async () => {
     const { run, member, logs } = await virtualCluster(
       testCluster,
-      withAdd((state) => state.things.push(/a/)),
+      { ...withAdd((state) => state.things.push(/a/)), maxFormatLevel: 6 },
     );
     await run(member('n1').call.add(1));
     await expect(run(member('n1').snapshot())).rejects.toThrow('could not be written. state.things[0]');
@@ -59,7 +59,8 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
 
   /** Starts a cluster in which n3 needs 4 s of virtual time to read its state. A snapshot makes two passes over it. */
   async function slowCluster(options: object, passes = 2) {
-    const started = await virtualCluster(testCluster, options);
+    // The records have getters, which only a command outside a transaction can store.
+    const started = await virtualCluster(testCluster, { ...options, maxFormatLevel: 6 });
     const { cluster, clock, run, member } = started;
     const readiness = new Set<boolean>();
     const slowRecord = () => ({

@@ -1,5 +1,5 @@
 import { ManualClock } from '@dsys/core/driver';
-import { type Commands, defineService, type Queries } from '@dsys/core/service';
+import { type Commands, defineService, original, type Queries } from '@dsys/core/service';
 import * as paxos from '@dsys/paxos/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -13,21 +13,18 @@ function timed() {
   return { clock, ...virtualTime(clock, []) };
 }
 
-async function strictCluster<C extends Commands<State>, Q extends Queries<State>>(commands: C, queries: Q) {
+async function strictCluster<C extends Commands<State>, Q extends Queries<State>>(commands: C, queries: Q, options = {}) {
   const { clock, run } = timed();
   const state: State = { items: [2, 1] };
   const warnings: string[] = [];
   const log = (level: string, message: string) => level === 'warn' && warnings.push(message);
-  const cluster = await run(raft.testCluster({ strict: true, members: ['n1'], clock, log, state, commands, queries }));
+  const cluster = await run(raft.testCluster({ strict: true, members: ['n1'], clock, log, state, commands, queries, ...options }));
   return { run, warnings, db: cluster.member('n1'), close: () => run(cluster.close()) };
 }
 
 describe('a strict test cluster', () => {
   let outside = 0;
   test.each<[string, () => unknown, string]>([
-    ['Math.random()', () => Math.random() < 2, 'called Math.random()'],
-    ['Date.now()', () => Math.floor(Date.now() / 86_400_000), 'differ in state.items[2]'],
-    ['new Date()', () => new Date(), 'differ in state.items[2]'],
     ['a random UUID', () => new Map([[crypto.randomUUID(), 1]]), 'differ in state.items[2].keys()'],
     ['a variable outside the state', () => ({ n: new Set([outside++]) }), 'differ in state.items[2].n[0]'],
     ['a class instance', () => /a/, 'cannot be serialized'],
@@ -43,37 +40,55 @@ describe('a strict test cluster', () => {
     await expect(close()).rejects.toMatchObject({ code: 'strict-check-failed' });
   });
 
-  test('rejects a query or read callback that changes the state', async () => {
-    const { run, db, close } = await strictCluster({}, { sorted: ({ items }) => items.sort() });
-    await expect(run(db.query.sorted())).rejects.toThrow('the query "sorted" changed state.items[0]');
-    await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');
-    await expect(close()).rejects.toThrow('"sorted"');
+  test.each<[string, () => unknown, string]>([
+    ['Math.random()', () => Math.random() < 2, 'called Math.random()'],
+    ['Date.now()', () => Math.floor(Date.now() / 86_400_000), 'differ in state.items[2]'],
+    ['new Date()', () => new Date(), 'differ in state.items[2]'],
+  ])('accepts a command that stores %s, unless the cluster is below format level 7', async (_, value, text) => {
+    const commands = { keep: ({ items }: State) => void items.push(value()) };
+    const current = await strictCluster(commands, {});
+    await current.run(current.db.call.keep());
+    await current.close();
+
+    const held = await strictCluster(commands, {}, { maxFormatLevel: 6 });
+    await expect(held.run(held.db.call.keep())).rejects.toThrow(text);
+    await expect(held.close()).rejects.toThrow('the command "keep"');
   });
 
-  test('warns once about a command that changes the state and then throws, and keeps the change', async () => {
-    const take = ({ items }: State, count: number) => {
-      items.splice(0, count);
+  test('accepts changes that are undone: those of a query, and of a command that throws', async () => {
+    const take = ({ items }: State) => {
+      items.pop();
       throw new RangeError('sold out');
     };
-    const { run, db, warnings, close } = await strictCluster({ take }, {});
-    await expect(run(db.call.take(0))).rejects.toThrow('take failed: sold out');
-    expect(warnings).toEqual([]);
-    for (let i = 0; i < 2; i++) await expect(run(db.call.take(1))).rejects.toThrow('take failed: sold out');
-    expect(warnings).toEqual([expect.stringContaining('"take" changed state.items and then threw')]);
-    expect(await run(db.read(({ items }) => items))).toEqual([]);
+    const { run, db, warnings, close } = await strictCluster({ take }, { sorted: ({ items }) => items.sort() });
+    await expect(run(db.call.take())).rejects.toThrow('take failed: sold out');
+    expect([await run(db.query.sorted()), await run(db.read(({ items }) => items.pop()))]).toEqual([[1, 2], 1]);
+    expect([await run(db.read(({ items }) => items)), warnings]).toEqual([[2, 1], []]);
     await close();
   });
 
-  test.each([
-    ['.get(a) is NaN', () => new Map([['a', Number.NaN]])],
-    [' has the extra property "a"', () => Object.assign([1], { a: 1 })],
-    [' has the extra property "a"', () => Object.assign(new Map(), { a: 1 })],
-    [' has the getter "a"', () => Object.defineProperty({}, 'a', { enumerable: true, get: () => 1 })],
-    [' has a symbol key', () => ({ [Symbol.for('a')]: 1 })],
-  ])('warns once that state.items[2]%s', async (text, value) => {
-    const { run, db, warnings, close } = await strictCluster({ keep: ({ items }) => items.push(value()) }, {});
+  test('rejects a change through original() that a query or a failed command leaves behind', async () => {
+    const drop = ({ items }: State) => {
+      original(items).pop();
+      throw new RangeError('sold out');
+    };
+    const { run, db, close } = await strictCluster({ drop }, { sorted: ({ items }) => original(items).sort() });
+    await expect(run(db.query.sorted())).rejects.toThrow('the query "sorted" changed state.items[0]');
+    await expect(run(db.call.drop())).rejects.toThrow('"drop" changed state.items and then failed');
+    await expect(close()).rejects.toThrow('"sorted"');
+  });
+
+  test('rejects a read callback that changes the state below format level 7', async () => {
+    const { run, db, close } = await strictCluster({}, {}, { maxFormatLevel: 6 });
+    await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');
+    await expect(close()).rejects.toThrow('a read callback');
+  });
+
+  test('warns once about a stored NaN', async () => {
+    const keep = ({ items }: State) => items.push(new Map([['a', Number.NaN]]));
+    const { run, db, warnings, close } = await strictCluster({ keep }, {});
     await run(Promise.all([db.call.keep(), db.call.keep()]));
-    expect(warnings).toEqual([expect.stringContaining(`state.items[2]${text}`)]);
+    expect(warnings).toEqual([expect.stringContaining('state.items[2].get(a) is NaN')]);
     await close();
   });
 

@@ -186,12 +186,10 @@ export class OutcomeUnknown extends BrandedError {
 }
 
 /**
- * A command or query threw, or its result could not be returned. All replicas keep the changes that a command made
- * before it threw. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the caller is
+ * A command or query threw, stored a value that a snapshot would lose, or returned a result that cannot be serialized or
+ * exceeds 16 MiB (1 MiB on PBFT). The state is as it was before the call, unless the cluster is still below format level 7,
+ * or PBFT's version 5. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the caller is
  * a member.
- *
- * A result cannot be returned if it cannot be serialized, or exceeds 16 MiB, or 1 MiB on PBFT. **The command was then
- * applied, so do not repeat it.** For example, `(map, key, value) => map.set(key, value)` returns the whole state.
  *
  * @example
  * ```ts
@@ -206,7 +204,7 @@ export class CommandFailed extends BrandedError {
   override readonly name: string = 'CommandFailed';
   /**
    * The service's own code failed, and would fail again with the same state and arguments. Handle the error in `cause`,
-   * or fix the command. Validate arguments before you change the state.
+   * or fix the command.
    */
   readonly code = 'command-failed';
   /** The name of the command or query. */

@@ -9,15 +9,15 @@ const records = (length: number) => Array.from({ length }, (_, n) => ({ n }));
 const bytesFor = (objects: number) => new Uint8Array(256 * objects);
 
 /** Returns a function that runs a step as one query, which is trusted by then. */
-function trustedOn(state: any, scannedObjects = 100_000) {
+function trustedOn(state, scannedObjects = 100_000) {
   const guard = new QueryGuard();
   const scanned = { bytes: bytesFor(scannedObjects) };
-  for (let sum = 0; sum < 100_000; sum += scannedObjects) guard.run('query', scanned, (view: any) => view.bytes.length);
-  return <T>(step: (view: any) => T) => guard.run('query', state, step);
+  for (let sum = 0; sum < 100_000; sum += scannedObjects) guard.run('query', scanned, (view) => view.bytes.length);
+  return <T>(step: (view) => T) => guard.run('query', state, step);
 }
 
 describe('a query', () => {
-  const isGuarded = (view: any) => view.bytes.length >= 0 && draftOf(view.record) !== undefined;
+  const isGuarded = (view) => view.bytes.length >= 0 && draftOf(view.record) !== undefined;
 
   test.each([
     ['is trusted once its scans have opened 100,000 objects', 'query', 49_997, [true, true, false, false]],
@@ -29,9 +29,9 @@ describe('a query', () => {
   });
 
   test.each([
-    ['a record', (view: any) => (view.record.a = 1)],
-    ['a date', (view: any) => view.date.setTime(1)],
-    ['bytes', (view: any) => view.small[0]++],
+    ['a record', (view) => (view.record.a = 1)],
+    ['a date', (view) => view.date.setTime(1)],
+    ['bytes', (view) => view.small[0]++],
   ])('is never trusted after it has changed %s', (_, change) => {
     const guard = new QueryGuard();
     const state = { bytes: bytesFor(100_000), record: {}, date: new Date(0), small: new Uint8Array(1) };
@@ -60,21 +60,21 @@ describe('a trusted query', () => {
       1_000,
     )(({ list, long, map, set, best }) => [
       [list[1], map.get(1), [...map.values()][1], [...set][1], best].every((each) => each === state.best),
-      [[...long][5], long[5], long.find(({ n }: any) => n === 5)].every((each) => each === state.long[5]),
+      [[...long][5], long[5], long.find(({ n }) => n === 5)].every((each) => each === state.long[5]),
       [set.has(best), map.size, list.indexOf(best)],
     ]);
     expect(seen).toEqual([true, true, [true, 3, 1]]);
   });
 
   test.each([
-    ['sorts an array', (state: any) => state.list.sort((a: any, b: any) => b.n - a.n)[0].n + state.list[0].n],
-    ['shortens an array that is too long to copy', (state: any) => state.long.pop().n + state.long.length],
-    ['deletes from a Map', (state: any) => [state.map.delete(1), state.map.size]],
-    ['adds to a Set', (state: any) => state.set.add(1).size],
-    ['assigns a field', (state: any) => [(state.cache = 1), state.cache]],
+    ['sorts an array', (state) => state.list.sort((a, b) => b.n - a.n)[0].n + state.list[0].n],
+    ['shortens an array that is too long to copy', (state) => state.long.pop().n + state.long.length],
+    ['deletes from a Map', (state) => [state.map.delete(1), state.map.size]],
+    ['adds to a Set', (state) => state.set.add(1).size],
+    ['assigns a field', (state) => [(state.cache = 1), state.cache]],
     [
       'catches the error of its write',
-      (state: any) => {
+      (state) => {
         try {
           return state.map.delete(0);
         } catch {

@@ -12,13 +12,13 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
   const random = seededRandom(seed);
   const below = (count: number): number => Math.floor(unit(random) * count);
   const pick = <T>(items: readonly T[]): T => items[below(items.length)]!;
-  const known: any[] = [state];
+  const known = [state];
   const trace: unknown[] = [];
   const iterators: IterableIterator<unknown>[] = [];
   let steps = 10 + below(60);
 
   /** Records an object as its position among the known ones, which depends on its identity. */
-  const see = (value: any): any => {
+  const see = (value) => {
     if (typeof value !== 'object' || value === null) trace.push(typeof value === 'function' ? 'function' : value);
     else trace.push([known.includes(value) ? known.indexOf(value) : known.push(value)]);
     return value;
@@ -42,17 +42,17 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
   }
   const value = (): unknown => (below(3) ? old() : see(pick(creators)()));
   const values = (): unknown[] => Array.from({ length: below(3) }, value);
-  const position = (): any => pick([0, 1, 2, 3, -1, -2, 9, 1.5, undefined]);
+  const position = () => pick([0, 1, 2, 3, -1, -2, 9, 1.5, undefined]);
   const keyOf = (collection: Set<unknown>): unknown => (below(3) ? pick([...collection.keys()]) : value());
   const rank = (item: unknown): number => (typeof item === 'object' ? known.indexOf(item) : String(item).length);
   /** A callback that sometimes changes the container that is being iterated. */
-  const visit = (container: any) => (item: unknown) => {
+  const visit = (container) => (item: unknown) => {
     see(item);
     if (below(3) === 0) step(container, true);
     return below(2);
   };
 
-  const onObject: ((object: any) => unknown)[] = [
+  const onObject: ((object) => unknown)[] = [
     (o) => see(o[pick(KEYS)]),
     (o) => seeAll(Object.values(o)),
     (o) => (o[pick(KEYS)] = value()),
@@ -69,19 +69,19 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
     },
   ];
   const iterate = [
-    (c: any) => iterators.push(c[pick(['keys', 'values'])]()),
-    (c: any) => c.forEach(visit(c)),
-    (c: any) => {
+    (c) => iterators.push(c[pick(['keys', 'values'])]()),
+    (c) => c.forEach(visit(c)),
+    (c) => {
       for (const entry of c.entries()) entry.forEach(visit(c));
     },
-    (c: any) => {
+    (c) => {
       for (const item of c instanceof Map ? c.values() : c) visit(c)(item);
     },
   ];
   const withoutHoles = (array: unknown[]): void => {
     for (let i = 0; i < array.length; i++) if (!(i in array || Reflect.set(array, i, 0))) array.length = i;
   };
-  const onArray: ((array: any) => unknown)[] = [
+  const onArray: ((array) => unknown)[] = [
     ...iterate,
     (a) => seeAll([a[position()], a.at(position()), a.length]),
     (a) => see(a[pick(['push', 'unshift'])](...values())),
@@ -101,7 +101,7 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
     (a) => [(a.length = below(6)), withoutHoles(a)],
     (a) => [delete a[below(4)], seeAll(Object.keys(a)), withoutHoles(a)],
   ];
-  const onCollection: ((collection: any) => unknown)[] = [
+  const onCollection: ((collection) => unknown)[] = [
     ...iterate,
     (c) => seeAll([c.has(keyOf(c)), c.size, c.get?.(keyOf(c))]),
     (c) => see(c instanceof Map ? c.set(keyOf(c), value()) : c.add(value())),
@@ -114,7 +114,7 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
     (c) => c.union && seeAll([...c.union(new Set([old()])), ...new Set([old(), 1]).difference(c), c.isSubsetOf(c)]),
   ];
 
-  function step(target: any, isNested = false): void {
+  function step(target, isNested = false): void {
     if (steps-- <= 0) return;
     try {
       if (!isNested && iterators.length > 0 && below(5) === 0) see((([first]) => first)(pick(iterators)));

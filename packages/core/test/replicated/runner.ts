@@ -18,5 +18,5 @@ export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('h
 export const bytesOf = ({ state, format }: CommandRunner): string => hex(encodeValue(state, 'state', true, format));
 
 /** Returns the result of a command, or throws `CommandFailed`. */
-export const call = (runner: CommandRunner, command: (state: any) => unknown, facts = FACTS): any =>
+export const call = (runner: CommandRunner, command: (state) => unknown, facts = FACTS) =>
   decodeCallResult('command', runner.execute('command', facts, command), runner.format.types);

@@ -16,7 +16,7 @@ const SYMBOL = 'it has a symbol key. Use a string as the key.';
 const PROTOTYPE = 'its prototype was changed. If a key can be "__proto__", use a Map.';
 
 const shop = () => ({
-  users: new Map<unknown, any>([['ada', { tags: ['a'], roles: new Set(), since: new Date(5) }]]),
+  users: new Map([['ada', { tags: ['a'], roles: new Set(), since: new Date(5) }]]),
   list: [{ n: 1 }, { n: 2 }],
 });
 
@@ -25,7 +25,7 @@ function refuse(): never {
 }
 
 // These texts are replicated results, so they must not change within a format level.
-const LOSSES: [title: string, command: (state: any) => unknown, path: string, because: string][] = [
+const LOSSES: [title: string, command: (state) => unknown, path: string, because: string][] = [
   [
     'a property of a Map',
     (s) => (s.users.bob = 1),
@@ -133,7 +133,7 @@ describe('a value that a snapshot would lose', () => {
   test.each(LOSSES)('fails the command, with its path and the remedy: %s', (_, command, path, because) => {
     const runner = runnerOf(shop());
     const before = bytesOf(runner);
-    const failing = (state: any) => void [(state.count = 1), command(state)];
+    const failing = (state) => void [(state.count = 1), command(state)];
 
     expect(() => call(runner, failing)).toThrow(
       new RegExp(`^command failed: ${escaped(`${path} cannot be stored, because ${because}`)}$`),
@@ -210,7 +210,7 @@ describe('an inserted object', () => {
 
 describe('a view', () => {
   test('is cloned, compared and printed like the changed object', () => {
-    const change = (state: any) => [state.users.set('bob', 1), delete state.list[0].n, state.list.push(3)];
+    const change = (state) => [state.users.set('bob', 1), delete state.list[0].n, state.list.push(3)];
     const expected = shop();
     change(expected);
 
@@ -236,7 +236,7 @@ describe('a view', () => {
 
   test('that moves into an instance of a registered class behaves like a plain object', () => {
     class Queue {
-      items: any[] = [];
+      items = [];
       static fromBytes = () => new Queue();
     }
     const types = {
@@ -246,7 +246,7 @@ describe('a view', () => {
         fromBytes: Queue.fromBytes,
       },
     };
-    const commands: ((state: any) => unknown)[] = [
+    const commands: ((state) => unknown)[] = [
       (state) => state.queue.items.push(state.jobs.pop(), state.map, state.jobs, delete state.map, delete state.jobs),
       ({ queue: { items }, owner }) => [items[0].tries++, items[0].log.push(owner), delete items[0].name],
       ({ queue: { items } }) => [items[1].set(2, 2).delete(1), items[1].size, items[2].push(1), [...items[1]]],
@@ -276,7 +276,7 @@ describe('original()', () => {
     const opened: number[] = [];
     runner.onLargeScan = (_, count) => opened.push(count);
 
-    call(runner, (state) => void (state.list = original(state.list).filter(({ n }: any) => n < 2)));
+    call(runner, (state) => void (state.list = original(state.list).filter(({ n }) => n < 2)));
     expect(call(runner, (state) => [state.list.length, state.list[0] === state.first])).toEqual([2, true]);
     expect(opened).toEqual([2, 3]);
   });
@@ -319,7 +319,7 @@ describe('a command', () => {
   test('restores the globals even if it throws, and what it has kept of them works afterwards', () => {
     const globals = () => [Date, Date.prototype.constructor, Math.random, structuredClone];
     const before = globals();
-    let kept: any[] = [];
+    let kept = [];
     expect(() => call(runnerOf({}), () => [(kept = globals()), refuse()])).toThrow('refused');
 
     expect(globals()).toEqual(before);
@@ -329,7 +329,7 @@ describe('a command', () => {
 
   test('fails if it makes a call, even if it catches the error', () => {
     const runner = runnerOf({ n: 0 });
-    const command = (state: any) => {
+    const command = (state) => {
       state.n++;
       expect(refuseInsideCommand).toThrow();
     };

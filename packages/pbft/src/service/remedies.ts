@@ -1,6 +1,6 @@
 /** Remedies for a divergence that no restart repairs, because it resets a module's variables. */
 
-const CAUSE = 'If a command stores a module constant that is changed later, store a copy with structuredClone().';
+const CAUSE = 'If a command changes a module constant, give it a copy from structuredClone().';
 
 /** For members among which no quorum agrees. */
 export const STORED_CONSTANT_REMEDY: string = `${CAUSE} Keep the data directories, and follow "If no quorum agrees" in the guide "PBFT services". Calls since the last checkpoint may get other results.`;

@@ -12,7 +12,7 @@ const definition = defineService({
     now() {
       return this.now;
     },
-    gamble: () => Math.random(),
+    gamble: () => crypto.randomUUID(),
   },
   queries: {
     count: ({ count }) => count,
@@ -106,7 +106,7 @@ test('a burst beyond maxQueuedBytes is refused, and exactly the other calls are 
 });
 
 test('health names a state that cannot be serialized', async () => {
-  const { cluster, run, db } = await start();
+  const { cluster, run, db } = await start({ maxFormatVersion: 4 });
   expect(cluster.member('n1').health().ready).toBe(true);
   await run(db.call.book(5));
   const reasons = [{ code: 'state-not-serializable', detail: expect.stringContaining('state.seats[0]') }];
@@ -117,6 +117,6 @@ test('strict checks keep this.caller and this.now, and detect randomness', { tag
   const { cluster, run, db } = await start({ strict: true });
   expect(await run(db.query.whoAmI())).toBe('alice');
   await expect(run(db.call.now())).rejects.toThrow('no agreed clock');
-  await expect(run(db.call.gamble())).rejects.toThrow('Math.random()');
+  await expect(run(db.call.gamble())).rejects.toThrow('not deterministic');
   await expect(run(cluster.close())).rejects.toThrow('Strict check failed');
 });

@@ -98,7 +98,7 @@ test('a stored constant that is never changed is harmless across restarts', asyn
 });
 
 async function divergedAfterRestartOf(...ids: string[]) {
-  const started = await start();
+  const started = await start({ maxFormatVersion: 4 }); // From version 5, the state stores a copy.
   // A checkpoint between the two calls would replace the stored constant with a copy.
   do await started.open('a');
   while (started.cluster.member('n1').node.status().executed % 2 === 0);
@@ -136,6 +136,11 @@ test.each([3, 4] as const)(
     });
   },
 );
+
+test('at version 5, a command with too large a result does not report that it was applied', async () => {
+  const { db, run } = await start();
+  await expect(run(db.call.large())).rejects.toThrow(/^large failed: the result has \d+ bytes.*Return less/);
+});
 
 test('expired requests cause a warning only if the replica is not catching up', () => {
   const levels: string[] = [];

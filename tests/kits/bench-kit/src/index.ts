@@ -9,7 +9,7 @@
  */
 export { alternate, type Round, type Side } from './alternate.js';
 export { Bench, type BenchOptions } from './bench.js';
-export { entryPoints } from './checkouts.js';
+export { entryPoints, packageFolders } from './checkouts.js';
 export { compareColdStart } from './cold-start.js';
 export { compileFunction } from './compile.js';
 export { type Comparison, type Contender, type Figure, type Measured, measure } from './measure.js';

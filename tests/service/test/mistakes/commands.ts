@@ -14,9 +14,10 @@ export const COMMAND_ROWS = [
   row('a command is async', 'refused', async (bench) => {
     await bench.refused(bench.start(withCommands({ add: async () => 1 })), /synchronous function; do any I\/O before/);
   }),
-  row('a command reads the clock in a strict test', 'refused', async (bench) => {
-    const db = await bench.start({ ...withCommands({ now: () => Date.now() }), strict: true });
-    await bench.refused(db.call.now(), /not deterministic.*this.now/);
+  row('a command reads the clock and draws a random number', 'works', async (bench) => {
+    const db = await bench.start(withCommands({ stamp: ({ items }: Untyped) => items.push(new Date(), Math.random()) }));
+    await db.call.stamp();
+    await bench.cluster.member('n3').checkState();
   }),
   row('a command stores a random ID in production', 'repaired', async (bench) => {
     const create = ({ items }: Untyped) => items.push(crypto.randomUUID());
@@ -30,13 +31,10 @@ export const COMMAND_ROWS = [
     await bench.cluster.member('n2').repair({ from: 'n1' });
     expect(await db.call.create()).toBe(2);
   }),
-  row('a command changes the state and then throws, in a strict test', 'warned', async (bench) => {
-    const db = await bench.start({
-      ...withCommands({ take: (state: Untyped) => add(state, 1) && refuse() }),
-      strict: true,
-    });
+  row('a command changes the state and then throws', 'works', async (bench) => {
+    const db = await bench.start(withCommands({ take: (state: Untyped) => add(state, 1) && refuse() }));
     await expect(db.call.take()).rejects.toThrow('the pool is empty');
-    await bench.reported('warned', /changed state.count and then threw.*validate before/);
+    expect(await db.call.add(1)).toBe(1);
   }),
   row("an error's text resembles a lack of memory", 'works', async (bench) => {
     const db = await bench.start(withCommands({ refuse }));
@@ -74,19 +72,13 @@ export const COMMAND_ROWS = [
     await bench.deploy(withCommands({ join: [joinWith([]), ({ items }: Untyped) => items.push([1])] }));
     expect(await db.call.join()).toBe(3);
   }),
-  row('a command stores an instance of a class', 'warned', async (bench) => {
-    const keep = ({ items }: Untyped) => items.push(new URL('https://example.com'));
-    const db = await bench.start(withCommands({ keep }));
-    await db.call.keep();
-    await bench.reported('warned', /items\[0\] cannot be serialized.*Correct the command/);
-    await bench.deploy(withCommands({ keep, convert: (state: Untyped) => (state.items = state.items.map(String)) }));
-    expect(await db.call.convert()).toEqual(['https://example.com/']);
-    await bench.cluster.member('n1').snapshot();
+  row('a command stores an instance of a class', 'refused', async (bench) => {
+    const db = await bench.start(withCommands({ keep: ({ items }: Untyped) => items.push(new URL('https://example.com')) }));
+    await bench.refused(db.call.keep(), /items\[0\] cannot be stored.*instance of URL.*Use JSON values/);
   }),
-  row('a command uses an array as a dictionary, in a strict test', 'warned', async (bench) => {
-    const db = await bench.start({ ...withCommands({ set: ({ items }: Untyped) => (items.ada = 1) }), strict: true });
-    await db.call.set().catch(() => undefined);
-    await bench.reported('warned', /state.items has the extra property "ada".*Map.set/);
+  row('a command uses an array as a dictionary', 'refused', async (bench) => {
+    const db = await bench.start(withCommands({ set: ({ items }: Untyped) => (items.ada = 1) }));
+    await bench.refused(db.call.set(), /state.items cannot be stored.*"ada".*Use a Map/);
   }),
   row('a caller omits an argument, in a strict test', 'warned', async (bench) => {
     const db = await bench.start({ ...COUNTER, strict: true });
@@ -105,11 +97,10 @@ export const COMMAND_ROWS = [
     (await bench.cluster.member('n1').read((state: Untyped) => state)).count = 9;
     expect(await db.call.add(1)).toBe(1);
   }),
-  row('a read sorts the state in place', 'repaired', async (bench) => {
+  row('a read sorts the state in place', 'works', async (bench) => {
     const db = await bench.start({ ...COUNTER, state: { count: 0, items: [2, 1] } });
     await bench.cluster.member('n3').read(({ items }: Untyped) => items.sort());
     await db.call.add(1);
-    await bench.reported('repaired', /^repaired this member/);
     expect(await bench.cluster.member('n3').query.all()).toEqual({ count: 1, items: [2, 1] });
   }),
   row('a caller proposes to the node', 'refused', async (bench) => {

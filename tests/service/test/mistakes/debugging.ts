@@ -20,7 +20,7 @@ export const DEBUGGING_ROWS = [
     expect(await db.call.flush()).toMatchObject({ count: 5 });
     expect(bench.logs.join()).not.toContain('returned-state');
   }),
-  row('a command assigns to a property of a Map', 'warned', async (bench) => {
+  row('a command assigns to a property of a Map', 'refused', async (bench) => {
     const db = await bench.start({
       ...withCommands({
         book: ({ seats }: Untyped, seat: string) => (seats[seat] = 'Ada'),
@@ -29,10 +29,7 @@ export const DEBUGGING_ROWS = [
       }),
       state: { count: 0, seats: new Map() },
     });
-    await db.call.book('A1');
-    await bench.reported('warned', /Map state.seats has the property "A1".*set\(key, value\)/);
-    await bench.sleep(1_000);
-    expect(bench.logs.filter((line) => line.includes('lost-property'))).toHaveLength(bench.ids.length);
+    await bench.refused(db.call.book('A1'), /state.seats cannot be stored.*"A1".*set\(key, value\)/);
     await db.call.rebook('A1');
     await bench.deploy({});
     expect(await db.call.guest('A1')).toBe('Ada');

@@ -25,20 +25,17 @@ export const PBFT_ROWS = [
     const db = await bench.start(withCommands({ time }));
     await bench.refused(db.call.time(), /Pass the time as an argument/);
   }),
-  row('a query changes the state, in a strict test', 'refused', async (bench) => {
-    const db = await bench.start({ ...COUNTER, queries: { next: add }, strict: true });
-    await bench.refused(db.query.next(1), /changed state.count. It must only read/);
+  row('a query changes the state', 'works', async (bench) => {
+    const db = await bench.start({ ...COUNTER, queries: { next: add } });
+    expect([await db.query.next(1), await db.query.next(1)]).toEqual([1, 1]);
   }),
   row('a command has versions', 'refused', async (bench) => {
     await bench.refused(bench.start(withCommands({ add: [add, add] })), /version/);
   }),
-  row('a command changes the state and then throws, in a strict test', 'warned', async (bench) => {
-    const db = await bench.start({
-      ...withCommands({ take: (state: Untyped) => add(state, 1) && refuse() }),
-      strict: true,
-    });
+  row('a command changes the state and then throws', 'works', async (bench) => {
+    const db = await bench.start(withCommands({ take: (state: Untyped) => add(state, 1) && refuse() }));
     await expect(db.call.take()).rejects.toMatchObject({ name: 'CommandFailed' });
-    await bench.reported('warned', /changed state.count and then threw/);
+    expect(await passCheckpoint(db)).toBe(3);
   }),
   row('a command or accept throws a text that resembles a lack of memory', 'works', async (bench) => {
     const db = await bench.start({

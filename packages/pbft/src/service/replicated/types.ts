@@ -20,7 +20,7 @@ export interface PbftDefinition<S, C, Q> extends Pick<ServiceDefinition<S, C, Q>
   /** The initial state: an object that holds JSON values, `Map`, `Set`, `Date`, `bigint`, `Uint8Array` and `types`. */
   readonly state: S;
   /**
-   * The functions that read the state. They must not change it.
+   * The functions that read the state. Any change that one makes, such as a `sort`, is undone.
    *
    * @defaultValue none
    */
