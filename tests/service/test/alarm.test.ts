@@ -335,6 +335,20 @@ describe('releases', () => {
   });
 });
 
+test('a leader that knows of a divergence does not run the alarm', async () => {
+  const s = await start('Raft', { ids: ['n1', 'n2'] });
+  await hold(s, 3_000);
+  stateOf(s).isBroken = true;
+  await s.run(
+    s
+      .member('n1')
+      .checkState()
+      .catch(() => undefined),
+  );
+  await s.advance(5_000);
+  expect([s.health(s.leader()).ready, stateOf(s).runs]).toEqual([false, []]);
+});
+
 test.each(PROTOCOLS)('an alarm runs in a strict test cluster of %s on a ManualClock', async (_, testCluster) => {
   const clock = new ManualClock();
   const cluster = await testCluster({ ...holds, clock, strict: true });
@@ -377,6 +391,9 @@ describe('an invalid alarm is refused', () => {
     const stateMachine = { apply: () => [], async *snapshot() {}, async restore() {} };
     const custom = { state: undefined, commands: undefined, stateMachine };
     await expect(single(custom)).rejects.toThrow('alarm must be omitted if stateMachine is set');
+    await expect(single({ ...custom, alarm: undefined, pauseAlarm: true })).rejects.toThrow(
+      'pauseAlarm must be omitted',
+    );
     const s = await single({ ...custom, alarm: undefined });
     await expect(s.member('n1').pauseAlarm()).rejects.toThrow('requires a replicate() service with commands');
   });
