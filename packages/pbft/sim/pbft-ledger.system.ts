@@ -3,9 +3,10 @@
  *
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
  * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3 or 4, and
- * switch under concurrent calls.
+ * switch under concurrent calls. A command that throws must keep its change below version 5, and none from it.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
+import { CommandFailed } from '@dsys/core/service';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
 import {
   hasBacklog,
@@ -41,6 +42,8 @@ const BROADCAST_DELAY_EXPIRY_MS = 15_000;
 const CASES = {
   falseSnapshot: 'the liar serves a false snapshot',
   upgraded: 'a cluster upgrades from version 3',
+  kept: 'a command that throws keeps its change at version 4',
+  undone: 'a command that throws changes nothing at version 5',
   largest: 'a call of the maximum size completes on a narrow link',
   1: 'service resumes on narrow links with one lane',
   2: 'service resumes on narrow links with two lanes',
@@ -60,6 +63,8 @@ interface Shared {
   /** The transport of each machine, if the links are narrow. */
   readonly narrowTransports: Map<string, NarrowTransport>;
   readonly members: Map<string, PbftMember>;
+  /** Every member that has started, because a restarted one knows the format version only after its replay. */
+  readonly started: PbftMember[];
   /** The running members and clients, for the final probes. */
   readonly processes: Map<string, { env: ServiceEnv; endpoint: Endpoint }>;
   /** The clients that have made all their calls. */
@@ -93,12 +98,29 @@ async function runMember(env: ServiceEnv, link: Transport): Promise<void> {
   env.signal.addEventListener('abort', () => deployment.consents.delete(id));
   await deployment.start({ transport, clientTransport, storage, clock }, ledger).then((member) => {
     members.set(id, member);
+    shared.started.push(member);
     shared.processes.set(id, {
       env,
       endpoint: { health: () => member.health(), isLeader: () => member.leader === id },
     });
     member.node.on('failed', stop);
   }, stop);
+}
+
+/** Calls the command that throws, and tells the audit what it must have left, unless the version rose meanwhile. */
+async function refuse(env: ServiceEnv, db: Client, id: number): Promise<string> {
+  const { audit, started } = env.shared as Shared;
+  const hasRisen = (): boolean => started.some(({ formatVersion }) => formatVersion >= 5);
+  const hadRisen = hasRisen();
+  try {
+    return await db.call.refuse(id);
+  } catch (error) {
+    if (error instanceof CommandFailed && hadRisen === hasRisen()) {
+      audit.expectFailure(id, !hadRisen);
+      env.note('covered', hadRisen ? CASES.undone : CASES.kept);
+    }
+    throw error;
+  }
 }
 
 /** Resolves with whether the call has ended before its timeout. */
@@ -112,6 +134,7 @@ async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Pro
   const missingBytes = pick(env.random, [0, below(env.random, requestBytes - 100)]);
   const outcome = await audit.check(name, (id) => {
     if (name === 'count' || name === 'report') return db.query[name](id);
+    if (name === 'refuse') return refuse(env, db, id);
     if (!isLarge) return db.call[name](id);
     const sample = new Uint8Array(requestBytes / 2);
     const overhead = encodeOperation('commands', 'pay', [id, sample]).length - sample.length;
@@ -228,6 +251,7 @@ export const system: ServiceSystem<unknown> = {
       victim,
       narrowTransports: new Map(),
       members: new Map(),
+      started: [],
       processes: new Map(),
       finished: new Set(),
     };

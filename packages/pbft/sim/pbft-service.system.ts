@@ -24,7 +24,7 @@ export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } fro
 export { judge } from './workload.js';
 
 const cluster = checkCluster(clusterOf(4));
-/** `pbft-ledger` covers format version 4. */
+/** `pbft-ledger` covers the later format versions. */
 const rules = serviceRulesOf(3);
 const NO_TAGS: readonly string[] = [];
 const HOSTILE = 'hostile';

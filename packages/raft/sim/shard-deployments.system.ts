@@ -1,13 +1,13 @@
 /**
  * Deploys faulty code to two shards of real members: an edited command, and migrations that differ or throw on
- * late data. In addition to the simulator's faults, members crash right after a step of a migration or repair. The
+ * late data. Some runs first raise the format level. In addition to the simulator's faults, members crash right after a step of a migration or repair. The
  * workload and its checker are those of `shards.system.ts`. A run ends once all members serve one release and one state, and
  * a transaction succeeds.
  */
-import { nextUint32 } from '@dsys/core';
+import { chance, nextUint32 } from '@dsys/core';
 import { REPAIR_CASES, reporter } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv, ServiceOutcome, ServiceSystem } from '@dsys/sim';
-import { NotApplied, OutcomeUnknown } from '../../core/src/replicated/errors.js';
+import { CommandFailed, NotApplied, OutcomeUnknown } from '../../core/src/replicated/errors.js';
 import { networkOver } from '../../core/src/service/cluster/network.js';
 import { deadlineIn } from '../../core/src/service/deadline.js';
 import { Coordinator } from '../../core/src/shards/coordinator.js';
@@ -36,6 +36,30 @@ function outcomeOf(error: unknown): ServiceOutcome {
   // An unhandled rejection fails the run.
   if (!(error instanceof OutcomeUnknown)) void Promise.reject(error);
   return { type: 'info' };
+}
+
+/** The process of each coordinator. */
+const processes = new WeakMap<Coordinator, ServiceEnv>();
+
+function coordinatorIn(env: ServiceEnv, connections: ConstructorParameters<typeof Coordinator>[0]): Coordinator {
+  const coordinator = new Coordinator(connections, TRANSACTION_MS);
+  processes.set(coordinator, env);
+  return coordinator;
+}
+
+/** On shards, a command that throws changes nothing at any format level, so the history records it as failed. */
+async function ask(coordinator: Coordinator, operation: Operation): Promise<ServiceOutcome> {
+  const env = processes.get(coordinator)!;
+  const { site } = env.shared as Shared;
+  const { hasRisen } = site;
+  try {
+    return await runOperation(coordinator, operation);
+  } catch (error) {
+    if (!(error instanceof CommandFailed && operation.mustThrow)) return outcomeOf(error);
+    if (hasRisen) env.note('covered', CASES.throwsAfterRise);
+    if (site.shards.every((ids) => ids.some((id) => site.held.has(id)))) env.note('covered', CASES.throwsWhileHeld);
+    return { type: 'fail' };
+  }
 }
 
 async function runScript({ clock, note }: ServiceEnv, shared: Shared, coordinator: Coordinator): Promise<void> {
@@ -69,18 +93,20 @@ export const system: ServiceSystem<Coordinator, Operation> = {
   },
   async start(env) {
     const shared = env.shared as Shared;
-    if (shared.site.builds.has(env.id))
-      return new Coordinator(await new MemberProcess(env, shared.site).start(), TRANSACTION_MS);
+    if (shared.site.builds.has(env.id)) return coordinatorIn(env, await new MemberProcess(env, shared.site).start());
     const connections = connectionsOf(env, shared.site, networkOver(env.transport, nextUint32(env.random)));
-    const coordinator = new Coordinator(connections, TRANSACTION_MS);
+    const coordinator = coordinatorIn(env, connections);
     if (env.id === CALLER) void runScript(env, shared, coordinator);
     return coordinator;
   },
   workload: {
     // Writes continue after the random faults, because the migration may come later.
-    next: (random, client, count) => nextOperation(random, client, count, false),
+    next: (random, client, count) => ({
+      ...nextOperation(random, client, count, false),
+      mustThrow: chance(random, 0.2),
+    }),
     describe: ({ steps }) => ({ f: 'txn', value: steps }),
-    ask: (coordinator, operation) => runOperation(coordinator, operation).catch(outcomeOf),
+    ask,
   },
   invariants: [
     reporter({

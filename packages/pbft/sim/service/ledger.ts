@@ -14,6 +14,7 @@ export function ledgerOf(locale: string | null, audit: Audit | null) {
   };
   const enter = (entries: number[], id: number): number => {
     if (entries.includes(id)) audit?.problems.push(`call ${id} ran twice`);
+    audit?.checkFailures(id, entries);
     return entries.push(id);
   };
   return defineService({
@@ -46,12 +47,27 @@ export const OUTCOMES = {
 export class Audit {
   readonly problems: string[] = [];
   private readonly texts = new Map<number, Set<string>>();
+  /** For each failed command, whether it must have kept its entry, and the first call that started after it. */
+  private readonly failures = new Map<number, { readonly isKept: boolean; readonly fromId: number }>();
   private lastId = 0;
   /** The highest number of entries that any client has seen. */
   private seen = 0;
 
   onComputed(id: number, text: string): void {
     this.texts.set(id, (this.texts.get(id) ?? new Set()).add(text));
+  }
+
+  /** Records whether a command that has failed must have kept its entry. */
+  expectFailure(id: number, isKept: boolean): void {
+    this.failures.set(id, { isKept, fromId: this.lastId + 1 });
+  }
+
+  /** Checks the entries that the call `id` finds, on any honest member and in any replay. */
+  checkFailures(id: number, entries: readonly number[]): void {
+    for (const [failed, { isKept, fromId }] of this.failures) {
+      if (id < fromId || entries.includes(failed) === isKept) continue;
+      this.problems.push(`the failed call ${failed} has ${isKept ? 'lost' : 'kept'} its entry`);
+    }
   }
 
   /** Makes a call, and checks its outcome. Resolves with one of `OUTCOMES`, or with null after a timeout. */

@@ -15,9 +15,10 @@ const NO_FLAGS: Flags = { isTouched: false, isWrong: false, isInvalid: false };
 function functionsOf<V extends Flags>(listOf: (value: V) => number[], isEdited = false) {
   return {
     commands: {
-      append: (values: KeyValues<V>, elements: (number | null)[]) =>
+      append: (values: KeyValues<V>, elements: (number | null)[], mustThrow = false) =>
         values.map((value, i) => {
           if (elements[i] !== null) listOf(value).push(elements[i]!);
+          if (mustThrow) throw new Error('the command failed');
           return [...listOf(value)];
         }),
       /** Only its first call has an effect, so that a repaired member stays correct. */

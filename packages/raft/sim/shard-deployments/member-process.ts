@@ -68,6 +68,7 @@ export class MemberProcess {
   private readonly site: Site;
   private readonly shard: number;
   private readonly build: Build;
+  private readonly isHeld: boolean;
   private service: AnyService<RaftNode> | null = null;
   private isActivating = false;
   /** Whether the member has logged its exclusion, but not its repair. */
@@ -78,11 +79,12 @@ export class MemberProcess {
     this.site = site;
     this.shard = shardOfMember(env.id);
     this.build = site.refused.has(env.id) ? 'new' : site.builds.get(env.id)!;
+    this.isHeld = site.held.has(env.id);
   }
 
   /** Resolves with the member's connections to all shards. */
   async start(): Promise<Connections> {
-    const { env, site, shard, build } = this;
+    const { env, site, shard, build, isHeld } = this;
     const { id, storage, clock } = env;
     while (site.absent === id) await clock.sleep(POLL_MS);
     site.started.set(id, build);
@@ -94,6 +96,7 @@ export class MemberProcess {
       id,
       members: addressesOf(site.shards[shard]!),
       create: 'if-all-empty',
+      ...(isHeld && { maxFormatLevel: 6 }),
       activation: site.activation,
       checkIntervalMs: 1_500,
       nodeOptions: { ...NODE_OPTIONS, snapshotAfterBytes: 8_000 },
@@ -112,7 +115,7 @@ export class MemberProcess {
       service.on('closed', ({ error }) => error && this.onFailure(error));
       await startShardMember(service as never, shard, connections, () => undefined);
       this.service = service;
-      site.running.set(id, { build, registry: replica.registry, health: service.health });
+      site.running.set(id, { build, isHeld, registry: replica.registry, health: service.health });
       return connections;
     } catch (error) {
       this.onFailure(error);
@@ -167,7 +170,7 @@ export class MemberProcess {
     while (site.builds.get(env.id) === this.build || site.refused.has(env.id)) {
       if (site.running.get(env.id)?.registry().migrations.attempt === null) site.refused.delete(env.id);
       if (site.activator === env.id) void this.activate();
-      if (site.absent === env.id) return this.restart([env.id]);
+      if (site.absent === env.id || site.held.has(env.id) !== this.isHeld) return this.restart([env.id]);
       if (site.absent !== null) this.prepareWrongSnapshot().catch(() => undefined);
       if (site.repairer === env.id) {
         site.repairer = null;

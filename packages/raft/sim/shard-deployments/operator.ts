@@ -145,8 +145,24 @@ function* migrate(site: Site, fault: 'none' | 'differs' | 'throws'): Script {
   yield* untilVersion(site, 2);
 }
 
-export function* operate(site: Site): Script {
+/** Restarts the members that set `maxFormatLevel` without it, and waits for the newest level. */
+function* raiseLevel(site: Site): Script {
+  const { run, held } = site;
+  const ids = shuffle(run.random, [...held]);
+  if (ids.length > 0) yield call('append', PROBES, [null, null]);
+  for (const id of ids) {
+    while (chance(run.random, 0.85)) yield { type: 'wait', what: 'calls at the held level' };
+    held.delete(id);
+    yield* untilAll(site, 'a restart without maxFormatLevel', ({ isHeld }) => !isHeld, [id]);
+  }
+
   yield* untilAll(site, 'the newest format level', ({ registry }) => registry().formatLevel === FORMAT_LEVEL);
+  site.hasRisen = true;
+  if (ids.length > 0) yield cover(CASES.risen);
+}
+
+export function* operate(site: Site): Script {
+  yield* raiseLevel(site);
   const { fault } = site;
   yield* fault === 'edit' || fault === 'unchecked edit' ? editCommand(site) : migrate(site, fault);
   yield call('append', PROBES, [1, 1]);

@@ -41,6 +41,9 @@ export const CASES = {
   locked: 'an attempt starts while a key is locked',
   released: 'a shard that has voted learns of an abort',
   expired: 'an attempt ends for a missing report',
+  throwsWhileHeld: 'a command changes a value and throws at level 6',
+  throwsAfterRise: 'a command changes a value and throws at the newest level',
+  risen: 'the format level rises when the last member drops maxFormatLevel',
 } as const;
 
 export const crashAfter = (step: Step, shard: number): string => `a member of shard ${shard} crashes after ${step}`;
@@ -48,6 +51,7 @@ export const crashAfter = (step: Step, shard: number): string => `a member of sh
 /** A member that has started. */
 export interface Running {
   readonly build: Build;
+  readonly isHeld: boolean;
   registry(): Registry;
   health(): ServiceHealth;
 }
@@ -61,6 +65,10 @@ export class Site {
   readonly canary: string;
   /** A member restarts when its build changes. */
   readonly builds: Map<string, Build>;
+  /** The members that set `maxFormatLevel`. A member restarts when it is removed. */
+  readonly held: Set<string>;
+  /** Whether all members have reached the newest format level. */
+  hasRisen = false;
   /** The members whose rollback was refused. They run the new build until their shard has learned the decision. */
   readonly refused: Set<string> = new Set();
   /** The build of each member's latest process, which may still be starting. */
@@ -97,6 +105,7 @@ export class Site {
     this.shards = SHARDS.map((ids, shard) => (needsMajority(shard) || chance(random, 0.2) ? ids : ids.slice(0, 1)));
     this.canary = pick(random, this.shards[faulty]!);
     this.builds = new Map(this.shards.flat().map((id) => [id, 'old']));
+    this.held = new Set(chance(random, 0.3) ? this.shards.flat() : []);
     this.crash = { step: pick(random, STEPS), shard: pick(random, [0, 1]) };
     const noting = (what: string) => (value: string) => void this.notes.push([what, value]);
     const checks = { covered: noting('covered'), violated: noting(INVARIANTS.repair) };

@@ -28,6 +28,7 @@ export interface Deployment {
   /** The release of the application, from 0. */
   readonly release: number;
   readonly activation: 'automatic' | 'manual';
+  readonly maxFormatLevel?: number | undefined;
 }
 
 /** The first member of a restored cluster. */

@@ -10,6 +10,7 @@ import { type Client, type Db, type first, type LogNode, RELEASES } from './defi
 import { deployment } from './deployment.js';
 import { ledger, liveQueries } from './ledger.js';
 import { machineEpisodes, withMachineFaults } from './machine-faults.js';
+import { failedCommands, HELD_LEVEL, levelRise } from './transactions.js';
 import { agreement, tokens } from './workloads.js';
 
 export interface Op {
@@ -25,10 +26,12 @@ export const replicatedService = (
   configure: (random) => ({
     release: pick(random, [0, 0, 0, 1, 2, 2, 2, 3]),
     activation: pick(random, ['automatic', 'manual'] as const),
+    maxFormatLevel: chance(random, 0.4) ? HELD_LEVEL : undefined,
   }),
-  open: (env, { name, members, release, activation }) =>
+  open: (env, { name, members, release, activation, maxFormatLevel }) =>
     startSimulated(...withMachineFaults(protocol, env), {
       ...(RELEASES[release]!.definition as typeof first),
+      ...(maxFormatLevel !== undefined && { maxFormatLevel }),
       activation,
       name,
       members,
@@ -72,6 +75,14 @@ export const replicatedService = (
     const db = handle.with({ timeoutMs: 10_000 });
     return { read: () => db.query.get('probe'), write: () => db.call.append('probe', '.') };
   },
-  workloads: [agreement, tokens, ledger, liveQueries, bursts],
-  episodes: [...commonEpisodes<Db, Client>(), ...machineEpisodes, deployment, deployment, deployment],
+  workloads: [agreement, tokens, ledger, liveQueries, bursts, failedCommands],
+  episodes: [
+    ...commonEpisodes<Db, Client>(),
+    ...machineEpisodes,
+    deployment,
+    deployment,
+    deployment,
+    levelRise,
+    levelRise,
+  ],
 });

@@ -28,8 +28,17 @@ export type Receipt = readonly [position: number, line: string];
 /** The first words of the ledger's lines, in the only order in which they may appear. */
 export const AUTHORS: readonly string[] = ['v1', 'v2', 'migration', 'v3'];
 
+/** The key of the text to which `attempt` appends. */
+export const ATTEMPTS = 'attempts';
+
+const append = ({ texts }: Texts, key: string, text: string) => void texts.set(key, (texts.get(key) ?? '') + text);
+
 const unchanged = {
-  append: ({ texts }: Texts, key: string, text: string) => void texts.set(key, (texts.get(key) ?? '') + text),
+  append,
+  attempt(state: Texts, id: string): void {
+    append(state, ATTEMPTS, `${id} `);
+    throw new Error(`attempt ${id} failed`);
+  },
   token(this: CommandContext) {
     return this.index;
   },
