@@ -2,7 +2,7 @@
 
 import { replayData } from '@dsys/raft/service';
 import { describe, expect, test } from 'vitest';
-import { FORMAT_LEVEL, FOUR, THREE, until } from './clusters-0.0.0-beta.js';
+import { FOUR, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS, type Protocol, REPLICATE, valueOfEveryType } from './clusters-0.1.0.js';
 import { LIST, upTo } from './clusters-0.8.0.js';
 import { keeperWith, LINKED_LIST, type Link, PLAN, SHOP, signUpsWith } from './damaged-clusters.js';
@@ -121,7 +121,7 @@ describe.each(PROTOCOLS)('0.5.0 on %s', (protocol) => {
     const [n1] = await Promise.all([start('n1'), start('n2')]);
     await expect(n1.call.sell('allocation failed')).rejects.toMatchObject({ name: 'CommandFailed' });
     expect(await n1.call.keepTwice('tea')).toBe(4);
-    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
+    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
 
     const n3 = await start('n3');
     const stored = [PLAN, valueOfEveryType()];

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { apis, type Version } from './apis.js';
 import { testClusters } from './cluster-tests.js';
-import { FORMAT_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
 import { ledgerWith, PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.js';
 import { LEDGER_2 } from './clusters-0.4.0.js';
 import { useReleasedData } from './released-data.js';
@@ -28,7 +28,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     const [n2, n3] = await Promise.all([start('n2', 'manual'), start('n3', 'manual')]);
     for (const member of [n2, n3]) expect(await member.read(toJson), member.id).toEqual(migrated);
     await n3.call.deposit(1);
-    expect(n3.status().formatLevel.active).toBe(FORMAT_LEVEL);
+    expect(n3.status().formatLevel.active).toBe(RELEASED_LEVEL);
 
     const n1 = await start('n1', 'manual');
     expect(await n1.query.balance()).toBe(migrated.balance + 2);
@@ -43,7 +43,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     const [n1, n2] = await Promise.all([start('n1', 'automatic'), start('n2', 'automatic')]);
     expect(await n2.query.balance()).toBe(before.balance);
     await n1.call.deposit(1);
-    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
+    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
 
     const members = [n1, n2, await start('n3', 'automatic')];
     await until(() => members.every((member) => member.status().release!.active.stateVersion === 2));
@@ -67,7 +67,7 @@ test.each(PROTOCOLS)(
     await upgraded[0].call.deposit(1);
     const n1 = await start('n1', 'released');
     expect(await n1.query.balance()).toBe(balance + 1);
-    expect(n1.status().formatLevel.active).toBe(FORMAT_LEVEL);
+    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
 
     await Promise.all(upgraded.map((member) => member.close()));
     const n2 = await start('n2', 'released');

@@ -7,7 +7,7 @@ import { newScratch } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, RELEASED_LEVEL, until } from './clusters-0.0.0-beta.js';
 import type { Protocol } from './clusters-0.1.0.js';
 import { createLog, Writes } from './rolling-upgrade.js';
 import { replicateOf } from './upgrade-tests.js';
@@ -33,6 +33,7 @@ async function mixedCluster(protocol: Protocol, versions: readonly Version[]) {
       members: Object.fromEntries(listed.map((each) => [each, addresses[each]!])),
       secret: 'a secret that only the members of this test know',
       timeoutMs: NO_TIMEOUT_MS,
+      maxFormatLevel: RELEASED_LEVEL,
       log: () => undefined,
       state: { items: [] as string[] },
       commands: { add: (state, item: string) => state.items.push(item) },

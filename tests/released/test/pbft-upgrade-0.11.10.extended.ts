@@ -16,20 +16,23 @@ import { createLog, RollingUpgrade, restartEach, Writes } from './rolling-upgrad
 /** Few slots, so that members of both versions must agree on many checkpoints. */
 const CHECKPOINT_SLOTS = 8;
 
-const FORMAT_VERSION = 4;
+const FORMAT_VERSIONS = { released: 4, current: 5 };
 
 const PLAN = [
   // When the primary stops, the next member takes over. n1 restarts after n2, so each version leads the other.
-  ...restartEach(['n2', 'n1', 'n3', 'n4'], { version: 'current' }),
+  ...restartEach(['n2', 'n1', 'n3', 'n4'], { version: 'current', isHeld: true }),
   ...restartEach(FOUR, { version: 'released' }),
+  // The format version rises after the last step, under load.
+  ...restartEach(FOUR, { version: 'current' }),
 ];
 
 const LIST = {
-  state: { items: [] as string[] },
+  state: { items: [] as string[], failures: 0 },
   commands: {
     add: ({ items }: { items: string[] }, item: string) => items.push(item),
     parse: (_: unknown, text: string) => JSON.parse(text),
-    fail(_: unknown, reason: string): never {
+    fail(state: { failures: number }, reason: string): never {
+      state.failures++;
       throw new Error(reason);
     },
   },
@@ -72,7 +75,7 @@ async function restore({ restoredFrom, bytes }: Awaited<ReturnType<typeof backup
   return { items, formatVersion: members[0]!.formatVersion };
 }
 
-test('an upgrade and a rollback of all members lose and repeat no call, and their backups restore', async () => {
+test('an upgrade, a rollback and a rise of the format version lose and repeat no call, and their backups restore', async () => {
   const writes = new Writes();
   const cluster = await RollingUpgrade.start(PLAN, {
     ids: FOUR,
@@ -80,16 +83,17 @@ test('an upgrade and a rollback of all members lose and repeat no call, and thei
       await extractCluster('0.5.0', 'pbft-unused', folder);
       for (const id of FOUR) await createLog('released', join(folder, id, 'log'));
     },
-    start: ({ version }, { members, dir, log }) =>
+    start: ({ version, isHeld }, { members, dir, log }) =>
       apis[version].replicateOnPbft({
         ...LIST,
+        ...(isHeld && { maxFormatVersion: FORMAT_VERSIONS.released }),
         accept: () => true,
         cluster: clusterFile(members),
         dir,
         log,
         nodeOptions: { threads: 0 },
       }),
-    formatLevel: { expected: FORMAT_VERSION, of: (member) => member.formatVersion },
+    formatLevel: { ...FORMAT_VERSIONS, of: (member) => member.formatVersion },
     workers: () => [],
   });
 
@@ -149,5 +153,5 @@ test('an upgrade and a rollback of all members lose and repeat no call, and thei
   expect(early.items.slice(0, earlyItems.length)).toEqual(earlyItems);
   const late = await restore(await backupOf(cluster.members.get('n1')!), join(cluster.folder, 'late'));
   await writes.expectStored('the restored cluster', async () => late.items);
-  expect([early.formatVersion, late.formatVersion]).toEqual([FORMAT_VERSION, FORMAT_VERSION]);
+  expect([early.formatVersion, late.formatVersion]).toEqual([FORMAT_VERSIONS.released, FORMAT_VERSIONS.current]);
 });

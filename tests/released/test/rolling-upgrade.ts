@@ -7,7 +7,7 @@ import { newScratch } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
 
 /** What a member runs. */
@@ -15,7 +15,12 @@ interface Deployment {
   readonly version: Version;
   /** Whether the application has a second version of its command. */
   readonly hasNewCommand?: boolean;
+  /** Whether an option keeps the cluster at the release's format level. */
+  readonly isHeld?: boolean;
 }
+
+/** Returns the option with which a member of a service holds the format level. */
+export const levelOptionOf = ({ isHeld }: Deployment) => (isHeld ? { maxFormatLevel: RELEASED_LEVEL } : {});
 
 /** The restarts of a cluster that the release has created, in order. */
 export type Plan = readonly (readonly [id: string, deployment: Deployment])[];
@@ -48,8 +53,8 @@ interface Scenario<M> {
   /** Creates the members' directories in `folder`. By default, each gets an empty log. */
   prepare?(folder: string): Promise<void>;
   start(deployment: Deployment, options: CommonOptions): Promise<M>;
-  /** The format level that both versions support, and a member's active one. The quorum store has none. */
-  readonly formatLevel?: { readonly expected: number; of(member: M): number };
+  /** The highest format level of each version, and a member's active one. The quorum store has none. */
+  readonly formatLevel?: Readonly<Record<Version, number>> & { of(member: M): number };
   /** The operations that run in a loop on each member while it is up. */
   workers(member: M): readonly Operation[];
 }
@@ -77,6 +82,8 @@ export class RollingUpgrade<M extends Member> {
   private readonly plan: Plan;
   private readonly scenario: Scenario<M>;
   private readonly workers = new Set<Worker>();
+  /** The members that keep the format level from rising, by their latest deployment. */
+  private readonly holders = new Set<string>();
   /** Logged errors, members that stopped by themselves, and failed operations. */
   private readonly problems: unknown[] = [];
 
@@ -148,13 +155,19 @@ export class RollingUpgrade<M extends Member> {
     this.expectNoProblems();
   }
 
+  /** Whether all members run the current code without holding the format level. */
+  get mayRise(): boolean {
+    return this.holders.size === 0;
+  }
+
   /** Waits until all running members have reached the expected format level, and fails if one has a higher level. */
   async expectFormatLevel(): Promise<void> {
     const { formatLevel } = this.scenario;
     if (formatLevel === undefined) return;
+    const expected = this.mayRise ? formatLevel.current : formatLevel.released;
     for (const [id, member] of this.members) {
-      await this.until(() => formatLevel.of(member) >= formatLevel.expected);
-      expect(formatLevel.of(member), id).toBe(formatLevel.expected);
+      await this.until(() => formatLevel.of(member) >= expected);
+      expect(formatLevel.of(member), id).toBe(expected);
     }
   }
 
@@ -169,7 +182,10 @@ export class RollingUpgrade<M extends Member> {
   }
 
   private async startMember(id: string, deployment: Deployment): Promise<void> {
-    const { version } = deployment;
+    const { version, isHeld } = deployment;
+    if (version === 'released' || isHeld) this.holders.add(id);
+    else this.holders.delete(id);
+
     const member = await this.scenario.start(deployment, {
       name: 'upgrade',
       id,

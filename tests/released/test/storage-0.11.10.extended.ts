@@ -5,10 +5,12 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis } from './apis.js';
-import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, RELEASED_LEVEL, until } from './clusters-0.0.0-beta.js';
 import { createLog } from './rolling-upgrade.js';
 
 const COUNTER = { state: { count: 0 }, commands: { add: (state) => ++state.count } };
+
+const HELD = { maxFormatLevel: RELEASED_LEVEL };
 
 const REPLICATE_NAMES = ['replicateOnRaft', 'replicateOnPaxos'] as const;
 
@@ -18,7 +20,7 @@ test.each(REPLICATE_NAMES)('%s: the release reads a new directory without help f
   await createLog('current', dir);
 
   for (const [i, version] of (['current', 'released', 'current'] as const).entries()) {
-    const db = await apis[version][protocol]({ ...options, timeoutMs: NO_TIMEOUT_MS });
+    const db = await apis[version][protocol]({ ...options, ...HELD, timeoutMs: NO_TIMEOUT_MS });
     onTestFinished(() => db.close());
 
     // One call is in a snapshot, and one in the log.
@@ -48,7 +50,7 @@ test.each(REPLICATE_NAMES)(
   async (protocol) => {
     const members = { n1: (await freeAddresses()).n1 };
     const options = { ...COUNTER, name: 'counter', id: 'n1', members, create: 'if-all-empty', checkIntervalMs: 0 };
-    const start = (api, storage) => api[protocol]({ ...options, storage, timeoutMs: NO_TIMEOUT_MS, log() {} });
+    const start = (api, storage) => api[protocol]({ ...options, ...HELD, storage, timeoutMs: NO_TIMEOUT_MS, log() {} });
 
     const disk = new MemoryDisk();
     const storage = openMemory(disk);

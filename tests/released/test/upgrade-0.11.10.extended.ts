@@ -1,4 +1,4 @@
-/** Rolling upgrades from the latest release, and rollbacks to it. Neither needs an option. */
+/** Rolling upgrades from the latest release, and rollbacks to it. A rollback needs `maxFormatLevel` during the upgrade. */
 import { describe, test } from 'vitest';
 import { THREE } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS } from './clusters-0.1.0.js';
@@ -6,13 +6,15 @@ import { restartEach } from './rolling-upgrade.js';
 import { checkShards } from './upgrade-shards.js';
 import { checkDivergedUpgrade, checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
 
-const PLAN = [
-  ...restartEach(THREE, { version: 'current', hasNewCommand: true }),
+const ROLLBACK = [
+  ...restartEach(THREE, { version: 'current', hasNewCommand: true, isHeld: true }),
   // Only the packages are rolled back. The application keeps the command that the upgrade has activated.
   ...restartEach(THREE, { version: 'released', hasNewCommand: true }),
 ];
+/** The level rises after the last step, under load. */
+const PLAN = [...ROLLBACK, ...restartEach(THREE, { version: 'current', hasNewCommand: true })];
 
-describe('an upgrade and a rollback of all members', () => {
+describe('an upgrade that holds the format level, a rollback, and an upgrade that raises it', () => {
   test.each(PROTOCOLS)('replicate() on %s loses and repeats no call, and reports no divergence', (protocol) =>
     checkService(PLAN, protocol),
   );
@@ -21,7 +23,7 @@ describe('an upgrade and a rollback of all members', () => {
 
   test('shards apply each transaction once, on both shards', () => checkShards(PLAN));
 
-  test('openQuorum() loses no write', () => checkQuorum(PLAN));
+  test('openQuorum() loses no write', () => checkQuorum(ROLLBACK));
 });
 
 test.each(PROTOCOLS)('members of both versions on %s detect a real divergence between them', (protocol) =>

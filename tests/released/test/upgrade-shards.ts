@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, VERSIONS } from './apis.js';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
+import { FORMAT_LEVEL, NO_TIMEOUT_MS, RELEASED_LEVEL } from './clusters-0.0.0-beta.js';
 import { LISTS } from './clusters-0.4.0.js';
-import { createLog, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
+import { createLog, levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */
 export async function checkShards(plan: Plan): Promise<void> {
@@ -14,13 +14,14 @@ export async function checkShards(plan: Plan): Promise<void> {
   const clientSecret = 'a secret that the clients of this test know too';
   const writes = new Writes();
   const cluster = await RollingUpgrade.start(plan, {
-    async start({ version }, { members: _, ...options }) {
-      const { defineSharded, replicateShard } = apis[version];
+    async start(deployment, { members: _, ...options }) {
+      const { defineSharded, replicateShard } = apis[deployment.version];
       const members = await Promise.all(
         [options.dir, `${options.dir}-shard-1`].map(async (dir, shard) => {
           if (!existsSync(dir)) await createLog('released', dir);
           return replicateShard(defineSharded(LISTS), {
             ...options,
+            ...levelOptionOf(deployment),
             shards,
             shard,
             dir,
@@ -37,7 +38,8 @@ export async function checkShards(plan: Plan): Promise<void> {
       };
     },
     formatLevel: {
-      expected: FORMAT_LEVEL,
+      released: RELEASED_LEVEL,
+      current: FORMAT_LEVEL,
       of: ({ members }) => Math.min(...members.map((member) => member.status().formatLevel.active)),
     },
     workers: () => [],

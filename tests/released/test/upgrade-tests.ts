@@ -5,9 +5,9 @@ import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { type Api, apis, VERSIONS, type Version } from './apis.js';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
+import { FORMAT_LEVEL, NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
 import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.js';
-import { type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
+import { levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
 
 type Replicate = Api['replicateOnRaft'];
 
@@ -57,6 +57,8 @@ interface List {
   readonly items: string[];
   /** The version of `add` that ran for each item. */
   versions: string;
+  /** The calls of `fail` that have kept their change. */
+  failures: number;
   /** Makes the checksums depend on the encoding of every type. */
   readonly typed: unknown;
 }
@@ -65,8 +67,14 @@ const addIn = (version: number) => (list: List, item: string) => {
   return list.items.push(item);
 };
 const applicationWith = (first: number, ...later: number[]) => ({
-  state: { items: [], versions: '', typed: valueOfEveryType() } as List,
-  commands: { add: [addIn(first), ...later.map(addIn)] as unknown as readonly [ReturnType<typeof addIn>] },
+  state: { items: [], versions: '', failures: 0, typed: valueOfEveryType() } as List,
+  commands: {
+    add: [addIn(first), ...later.map(addIn)] as unknown as readonly [ReturnType<typeof addIn>],
+    fail(list: List): void {
+      list.failures++;
+      throw new Error('on purpose');
+    },
+  },
   queries: { list: (list: List) => list },
   checkIntervalMs: 200,
 });
@@ -81,17 +89,22 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
     return () => Promise.all([write(), write()]);
   };
   const cluster = await RollingUpgrade.start(plan, {
-    start: ({ version, hasNewCommand }, options) =>
+    start: (deployment, options) =>
       replicateOf(
-        apis[version],
+        apis[deployment.version],
         protocol,
       )({
-        ...(hasNewCommand ? applicationWith(1, 2) : applicationWith(1)),
+        ...levelOptionOf(deployment),
+        ...(deployment.hasNewCommand ? applicationWith(1, 2) : applicationWith(1)),
         ...options,
         clientSecret,
         nodeOptions: NO_RETAINED_LOG,
       }),
-    formatLevel: { expected: FORMAT_LEVEL, of: (member) => member.status().formatLevel.active },
+    formatLevel: {
+      released: RELEASED_LEVEL,
+      current: FORMAT_LEVEL,
+      of: (member) => member.status().formatLevel.active,
+    },
     workers: (member) => [inPairs(member.call.add)],
   });
   const options = { name: 'upgrade', members: cluster.addresses, secret: clientSecret, timeoutMs: NO_TIMEOUT_MS };
@@ -100,6 +113,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
     const client = await apis[version].connect<ReturnType<typeof applicationWith>>(options);
     onTestFinished(() => client.close());
     cluster.addWorker(`${version} client`, inPairs(client.call.add));
+    cluster.addWorker(`${version} client`, () => expect(client.call.fail()).rejects.toThrow('on purpose'));
     readers.set(`${version} client`, client.query.list);
   }
 
@@ -118,6 +132,10 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
   await expectLists();
   const list = await n1.query.list();
   expect(list.versions).toMatch(/^1+2+$/);
+  expect(list.failures).toBeGreaterThan(0);
+  // The level has risen, so this call must leave the list as it is.
+  await expect(n1.call.fail()).rejects.toThrow('on purpose');
+  await n1.checkState();
   for (const member of cluster.members.values()) {
     expect(await member.query.list()).toEqual(list);
     expect(member.health().warnings.map(({ code }) => code)).not.toContain('diverged');
@@ -205,12 +223,21 @@ export async function checkKv(plan: Plan): Promise<void> {
   const workersOf = (kv: Kv) => [writes.operation((item) => kv.put(item, '')), contend(kv)].map(unlessInterrupted);
 
   const cluster = await RollingUpgrade.start<KvMember>(plan, {
-    async start({ version }, options) {
-      const member = await apis[version].openKv({ ...options, nodeOptions: NO_RETAINED_LOG });
+    async start(deployment, options) {
+      const { version } = deployment;
+      const member = await apis[version].openKv({
+        ...options,
+        ...levelOptionOf(deployment),
+        nodeOptions: NO_RETAINED_LOG,
+      });
       await apis[version].serveEtcd(member, { listen: endpoints[options.id]! });
       return member;
     },
-    formatLevel: { expected: FORMAT_LEVEL, of: (member) => member.status().formatLevel.active },
+    formatLevel: {
+      released: RELEASED_LEVEL,
+      current: FORMAT_LEVEL,
+      of: (member) => member.status().formatLevel.active,
+    },
     workers: workersOf,
   });
 

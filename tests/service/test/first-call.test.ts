@@ -5,7 +5,7 @@ import { MIN_FORMAT_LEVEL as FLOOR } from '../../../packages/core/src/replicated
 import { FIRST_CALL_MS, MAX_FIRST_CALL_MS } from '../../../packages/core/src/service/member/first-call.js';
 import { holdLevel } from './old-level.js';
 import { PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
 
 const HELD = { maxFormatLevel: FLOOR };
 /** Longer than a call takes that does not wait for a member. */
@@ -31,6 +31,12 @@ function silence(s: Scenario, ids: readonly string[]): void {
   s.faults.intercept = ({ type, to }, deliver) =>
     type === 'level' && ids.includes(to) ? Promise.reject(new RequestFailed('lost', 'no response')) : deliver();
 }
+
+test.each(PROTOCOLS)('the first call of a test cluster on %s changes nothing if it throws', async (_, testCluster) => {
+  const { member, run } = await virtualCluster(testCluster);
+  await expect(run(member('n2').call.addThenThrow())).rejects.toThrow('out of stock');
+  expect(await run(member('n1').query.count())).toBe(0);
+});
 
 describe.each(PROTOCOL_NAMES)('the first call on %s', (protocol) => {
   /** Starts a cluster that could rise now, but whose next round in the background is seconds away. */
@@ -71,6 +77,15 @@ describe.each(PROTOCOL_NAMES)('the first call on %s', (protocol) => {
       expect(calls.map(({ level }) => level)).toEqual(ids.map(() => FORMAT_LEVEL));
     },
   );
+
+  test.each([
+    ['changes nothing', {}, 0],
+    ['keeps its change under maxFormatLevel', HELD, 1],
+  ])('%s if it throws', async (_, options, expected) => {
+    const s = await scenario(protocol, options);
+    await expect(s.run(s.member('n1').call.addThenThrow())).rejects.toThrow('out of stock');
+    expect(await s.run(s.member('n1').query.count())).toBe(expected);
+  });
 
   test('waits for a founder that starts after it, and the waiting calls keep their order', async () => {
     const s = await withoutLastFounder();

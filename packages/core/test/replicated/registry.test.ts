@@ -67,6 +67,16 @@ describe('frozen samples', () => {
     expect(encodeRegistry({ ...paused, isAlarmPaused: false })[0]).toBe(6);
   });
 
+  test('without a paused alarm, a snapshot at format level 7 differs from one at level 6 only in its level', () => {
+    const [six, seven] = [6, 7].map((level) => ({ ...after({ type: 'raiseLevel', level, epoch: 0 }), now: 9 }));
+    expect([six!, seven!].map((each) => hexOf(encodeRegistry(each)))).toEqual([
+      '06010000010000000906000001000000000000000000',
+      '06010000010000000907000001000000000000000000',
+    ]);
+    expect(decodeRegistry(encodeRegistry(seven!))).toEqual(seven);
+    expect(hexOf(encodeLevelEntry(7, 3))).toBe(`02${'00'.repeat(18)}01100703`);
+  });
+
   test('the entry that raises the format level has version 2', () => {
     expect(hexOf(encodeLevelEntry(2, 3))).toBe(`02${'00'.repeat(18)}01100203`);
   });

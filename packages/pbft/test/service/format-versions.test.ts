@@ -1,12 +1,11 @@
 /** The rise to format version 5, and the version at which a new cluster runs its first call. */
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
 import { testCluster } from '../../src/entry-points/service-testing.js';
 import { FIRST_CALL_MS } from '../../src/service/format-upgrader.js';
 import { defineService } from '../../src/service/replicated/definition.js';
-import { Executor } from '../../src/service/replicated/executor.js';
 import type { PbftMember } from '../../src/service/types.js';
 import { virtualTime } from './virtual-time.js';
 
@@ -28,6 +27,7 @@ function newCluster() {
   const deployment = new Deployment({}, 3);
   const [peers, clients] = [memoryNetwork(), memoryNetwork()];
   const members: PbftMember[] = [];
+  let count = 0;
   const db = deployment.connect<typeof counter.commands, typeof counter.queries>(clients.join('c1'), clock);
   onTestFinished(async () => void (await run(Promise.all([db, ...members].map((each) => each.close())))));
 
@@ -39,14 +39,15 @@ function newCluster() {
   /** Resolves with whether a failed command was undone, and with the duration of its call. */
   async function fail(): Promise<{ isUndone: boolean; tookMs: number }> {
     const startMs = clock.now();
-    const spy = vi.spyOn(Executor.prototype, 'execute');
     await expect(db.call.addAndThrow()).rejects.toThrow('refused');
-    const isUndone = (spy.mock.contexts[0] as Executor).runner.isTransactional;
-    spy.mockRestore();
-    return { isUndone, tookMs: clock.now() - startMs };
+    const tookMs = clock.now() - startMs;
+
+    const before = count;
+    count = await db.query.count();
+    return { isUndone: count === before, tookMs };
   }
 
-  return { ...time, deployment, start, fail, db, versions: () => members.map((member) => member.formatVersion) };
+  return { ...time, deployment, start, fail, versions: () => members.map((member) => member.formatVersion) };
 }
 
 test('the first call is a transaction even if no attempt in the background has succeeded yet', async () => {
@@ -103,6 +104,28 @@ test('a founder that allows only version 4 holds the cluster there, without dela
   await pass(5_000);
   expect(versions()).toEqual([4, 4, 4, 4]);
 });
+
+test.each([
+  [4, 1],
+  [5, 0],
+])(
+  'at version %i, a failed command leaves the count %i, also after a state transfer and a restart',
+  async (maxFormatVersion, step) => {
+    const { clock, run, pass } = virtualTime(200);
+    const options = { ...counter, accept: () => true, clock, maxFormatVersion, checkpointSlots: 2 };
+    const cluster = await run(testCluster(options));
+    onTestFinished(() => run(cluster.close()));
+    const db = await cluster.connect();
+
+    await run(cluster.crash('n4'));
+    for (let i = 0; i < 7; i++) await expect(run(db.call.addAndThrow())).rejects.toThrow('refused');
+    for (const id of ['n4', 'n2']) await run(cluster.restart(id));
+    await pass(2_000);
+    await expect(run(db.call.addAndThrow())).rejects.toThrow('refused');
+    await pass(2_000);
+    expect(MEMBERS.map(cluster.stateOf)).toEqual(MEMBERS.map(() => ({ count: 8 * step })));
+  },
+);
 
 test('a cluster at version 4 rises once the last member allows it, and health names that member until then', async () => {
   const { clock, run, pass } = virtualTime(200);
