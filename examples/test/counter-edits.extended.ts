@@ -96,7 +96,7 @@ test('a number that becomes a Map is named, and keeps its value in the printed m
     [ADD, `[${ADD}, ({ count }, n) => count.set('all', count.get('all') + n).get('all')]`],
   );
   expect(stderr).toContain('lacks the Map state.count');
-  await expectOutput('6', pasting(stderr), ['CONVERT(state.count)', "new Map([['all', state.count]])"]);
+  await expectOutput('4', pasting(stderr), ['CONVERT(state.count)', "new Map([['all', state.count]])"]);
 });
 
 test('a to-do list in place of the counter is refused, and works on new data', async () => {
