@@ -377,7 +377,10 @@ export class HeldLease implements Lease {
     } catch (error) {
       if (!isLeaseNotFound(error)) throw error;
       // The lease cannot have expired yet, so another client has revoked it.
-      if (isFirstAttempt && !this.#isOverdue()) this.#loss ??= new LeaseEnded('expired');
+      if (isFirstAttempt && this.#held !== null && this.#loss === null && !this.#isOverdue()) {
+        this.#loss = new LeaseEnded('expired');
+        this.#context.telemetry.leaseLost(this.id, 'expired', this.#held);
+      }
     }
     this.#context.leases.delete(this);
   }

@@ -26,6 +26,14 @@ test('it rejects if its work blocked the event loop until the deadline', async (
   await expect(finish(kv.withLock('l', () => (blockedMs = 1_800), TTL))).rejects.toMatchObject(LOST);
 });
 
+test('it rejects and logs the loss if only its release finds the lease revoked', async () => {
+  const { store, instance, finish } = await virtualInstances();
+  const { kv, logged } = instance('a', { watch: failBefore(UNKNOWN) });
+  const held = kv.withLock('l', ({ guard }) => store.backend.revokeLease(guard.lease as bigint));
+  await expect(finish(held)).rejects.toMatchObject({ code: 'lock-lost', cause: { code: 'expired' } });
+  expect(logged('warn')).toMatchObject([{ message: 'lost a lock', lock: 'l', reason: 'expired' }]);
+});
+
 test('it resolves if the lease expires during a slow release', async () => {
   const { store, instance, sleep, finish } = await virtualInstances();
   const { kv } = instance('a', { revokeLease: (id) => sleep(5_000).then(() => store.backend.revokeLease(id)) });
