@@ -39,8 +39,9 @@ const EDITS = {
   correct: (code: string) => code,
   /** It changes a command in place. */
   edited: (code: string) => code.replace('add(name)', "add(name + '!')"),
-  'local-time': (code: string) => code.replace(ADD, addWithTime('Date.now()')),
-  'cluster-time': (code: string) => code.replace(ADD, `[${addWithTime('Date.now()')}, ${addWithTime('this.now')}]`),
+  'local-time': (code: string) => code.replace(ADD, addWithTime('performance.now()')),
+  'cluster-time': (code: string) =>
+    code.replace(ADD, `[${addWithTime('performance.now()')}, ${addWithTime('this.now')}]`),
   manual: (code: string) => withManualMigration(code, "'grace'"),
   /** Its migration fails, because it does not set the new field. */
   'manual-undefined': (code: string) => withManualMigration(code, 'undefined'),

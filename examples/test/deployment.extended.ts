@@ -393,41 +393,45 @@ testWith([CURL, OPENSSL], 'a manual release shows its warnings, and the printed 
   expect(await site.runClient(program)).toEqual(['grace', 'ada']);
 });
 
-testWith([CURL, OPENSSL], 'following the messages repairs a Date.now() in a command, and loses no write', async () => {
-  const { site, program, restart, allReady } = await startUnits('local-time');
-  const { CLUSTER, MEMBERS, CLIENT_SECRET } = site.localize(program).env;
-  const members = Object.fromEntries(MEMBERS!.split(',').map((member) => member.split('=')));
-  const client = await connect({ name: CLUSTER!, members, secret: CLIENT_SECRET!, log: () => undefined });
-  const acknowledged: string[] = [];
-  let isBusy = true;
-  const traffic = (async () => {
-    for (let i = 0; isBusy; i++) {
-      await client.call.add(`guest-${i}`).then(
-        () => acknowledged.push(`guest-${i}`),
-        () => undefined,
-      );
-      await setTimeout(50);
-    }
-  })();
-  const stopTraffic = () => {
-    isBusy = false;
-    return client.close().then(() => traffic);
-  };
-  onTestFinished(stopTraffic);
+testWith(
+  [CURL, OPENSSL],
+  'following the messages repairs a command that reads a clock, and loses no write',
+  async () => {
+    const { site, program, restart, allReady } = await startUnits('local-time');
+    const { CLUSTER, MEMBERS, CLIENT_SECRET } = site.localize(program).env;
+    const members = Object.fromEntries(MEMBERS!.split(',').map((member) => member.split('=')));
+    const client = await connect({ name: CLUSTER!, members, secret: CLIENT_SECRET!, log: () => undefined });
+    const acknowledged: string[] = [];
+    let isBusy = true;
+    const traffic = (async () => {
+      for (let i = 0; isBusy; i++) {
+        await client.call.add(`guest-${i}`).then(
+          () => acknowledged.push(`guest-${i}`),
+          () => undefined,
+        );
+        await setTimeout(50);
+      }
+    })();
+    const stopTraffic = () => {
+      isBusy = false;
+      return client.close().then(() => traffic);
+    };
+    onTestFinished(stopTraffic);
 
-  const advice = /reads anything but its state.*deploy a new version.*run \\"(dsys raft repair --from) ID/;
-  await expect.poll(() => site.log, POLLING).toMatch(advice);
-  expect(await rollUnits(site, 'cluster-time', restart, ['--correction'])).toContain('The release is active');
-  await site.run({ ...program, command: [...advice.exec(site.log)![1]!.split(' '), 'n1', '--yes'] });
-  await allReady();
+    const advice = /reads anything but its state.*deploy a new version.*run \\"(dsys raft repair --from) ID/;
+    await expect.poll(() => site.log, POLLING).toMatch(advice);
+    expect(await rollUnits(site, 'cluster-time', restart, ['--correction'])).toContain('The release is active');
+    await site.run({ ...program, command: [...advice.exec(site.log)![1]!.split(' '), 'n1', '--yes'] });
+    await allReady();
 
-  const count = acknowledged.length;
-  await expect.poll(() => acknowledged.length, POLLING).toBeGreaterThan(count);
-  await stopTraffic();
-  const names = (await site.runClient(program)).map((guest) => guest.split('@')[0]);
-  expect(names).toEqual(expect.arrayContaining(acknowledged));
-  expect(site.log).not.toContain(FAILED_TRIAL);
-});
+    const count = acknowledged.length;
+    await expect.poll(() => acknowledged.length, POLLING).toBeGreaterThan(count);
+    await stopTraffic();
+    const names = (await site.runClient(program)).map((guest) => guest.split('@')[0]);
+    expect(names).toEqual(expect.arrayContaining(acknowledged));
+    expect(site.log).not.toContain(FAILED_TRIAL);
+  },
+);
 
 testWith([OPENSSL], 'a member that has kept five replaced states is not restarted again', async () => {
   const site = await Site.open();
@@ -435,8 +439,8 @@ testWith([OPENSSL], 'a member that has kept five replaced states is not restarte
     import { restartAfterSecondExclusion } from './exclusion-restart.mjs';
     const stop = () => console.log('stopped');
     const onExcluded = restartAfterSecondExclusion({ dir: '..', delayMs: 0, stop, log: console.log });
-    onExcluded();
-    onExcluded();`;
+    onExcluded('It keeps its state.');
+    onExcluded('It had already been repaired, so it stays excluded.');`;
   const keepState = (index: number) => writeFileSync(join(site.volume('snapshots'), `replaced-state-${index}-1`), '');
   const exclude = () => execute(process.execPath, ['--input-type=module', '-e', script], { cwd: site.project() });
   for (const index of [1, 2, 3, 4]) keepState(index);
