@@ -3,8 +3,7 @@
  * transactions after the rise to the newest format. From then on, the release must refuse the data.
  */
 import { existsSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import * as paxos from '@dsys/paxos/service';
 import type { ClusterFile } from '@dsys/pbft/service';
@@ -63,76 +62,66 @@ function closedLater<T extends { close(): Promise<void> }>(resource: T): T {
   return resource;
 }
 
+/** Stops a member without the snapshot that `close()` takes, so that its next start replays the whole log. */
+async function stopAbruptly(member: { readonly node: { close(): Promise<void> }; close(): Promise<void> }) {
+  await member.node.close();
+  await member.close();
+}
+
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
   async function setUp() {
-    const [folder, members] = [newFolder('released-transactions-'), await freeAddresses(['n1'])];
-    const common = { ...SEATS, name: 'seats', id: 'n1', members, create: 'if-all-empty', log() {} } as const;
-    const start = (version: Version, dir: string, options = {}) =>
-      replicateOf(
-        apis[version],
-        protocol,
-      )({ ...common, ...options, dir: join(folder, dir), timeoutMs: NO_TIMEOUT_MS }).then(closedLater);
-    /** Copies the directory of a running member, which has no snapshot yet, as a crash would leave it. */
-    const copy = (from: string, to: string) =>
-      cp(join(folder, from), join(folder, to), {
-        recursive: true,
-        filter: (path) => !basename(path).startsWith('lock'),
-      });
-    await createLog('released', join(folder, 'first'));
-    return { folder, start, copy };
+    const [dir, members] = [newFolder('released-transactions-'), await freeAddresses(['n1'])];
+    const common = { ...SEATS, name: 'seats', id: 'n1', dir, members, create: 'if-all-empty', log() {} } as const;
+    const start = (version: Version, options = {}) =>
+      replicateOf(apis[version], protocol)({ ...common, ...options, timeoutMs: NO_TIMEOUT_MS }).then(closedLater);
+    const replay = () => ({ raft, paxos })[protocol].replayData({ path: dir, definition: SEATS });
+    await createLog('released', dir);
+    return { dir, start, replay };
   }
 
   test("the release's log replays to its checksums, and later commands are transactions", async () => {
-    const { folder, start, copy } = await setUp();
-    const released = await start('released', 'first');
+    const { start, replay } = await setUp();
+    const replayed = { state: { refusals: 2 }, commands: 1, unverifiedCommands: 0 };
+    const released = await start('released');
     await book(released);
     await released.checkState();
-    await copy('first', 'crashed');
-    await released.close();
-
-    const replay = await { raft, paxos }[protocol].replayData({ path: join(folder, 'crashed'), definition: SEATS });
-    expect(replay).toMatchObject({ state: { refusals: 2 }, unverifiedCommands: 0 });
+    await stopAbruptly(released);
+    expect(await replay()).toMatchObject(replayed);
 
     // A sole member whose replay differs from a recorded checksum refuses to start.
-    const current = await start('current', 'crashed');
+    const current = await start('current');
     expect(await current.query.summary()).toBe(BOOKED);
     await expectTransactions(current);
     await current.checkState();
-    await copy('crashed', 'crashed again');
-    await current.close();
+    await stopAbruptly(current);
 
-    // This log has failed commands from before and after the rise.
-    expect(await (await start('current', 'crashed again')).query.summary()).toBe(BOOKED);
+    // The log now has failed commands from before and after the rise.
+    expect(await replay()).toMatchObject(replayed);
+    expect(await (await start('current')).query.summary()).toBe(BOOKED);
   });
 
   test('the release replays a log that the current code has written at its level', async () => {
-    const { start, copy } = await setUp();
-    const current = await start('current', 'first', { maxFormatLevel: RELEASED_LEVEL });
+    const { start } = await setUp();
+    const current = await start('current', { maxFormatLevel: RELEASED_LEVEL });
     await book(current);
     await current.checkState();
-    await copy('first', 'crashed');
-    await current.close();
+    await stopAbruptly(current);
 
-    expect(await (await start('released', 'crashed')).query.summary()).toBe(BOOKED);
+    expect(await (await start('released')).query.summary()).toBe(BOOKED);
   });
 
-  test('after the rise, the release refuses the log and the snapshot, and leaves them intact', async () => {
-    const { folder, start, copy } = await setUp();
-    const current = await start('current', 'first');
+  test.each(['log', 'snapshot'])('after the rise, the release refuses the %s, and leaves it intact', async (form) => {
+    const { dir, start } = await setUp();
+    const current = await start('current');
     await current.call.hold('ada', ['a1']);
-    await copy('first', 'crashed');
-    await current.close();
+    await (form === 'log' ? stopAbruptly(current) : current.close());
 
-    for (const dir of ['crashed', 'first']) {
-      await expect(start('released', dir), dir).rejects.toThrow(
-        `format level ${FORMAT_LEVEL}, but this release supports only levels up to ${RELEASED_LEVEL}`,
-      );
-      // The release may reject its start before it has unlocked the directory.
-      await until(() => !existsSync(join(folder, dir, 'lock')));
-      const again = await start('current', dir);
-      expect(await again.query.summary()).toBe('a1 0');
-      await again.close();
-    }
+    await expect(start('released')).rejects.toThrow(
+      `format level ${FORMAT_LEVEL}, but this release supports only levels up to ${RELEASED_LEVEL}`,
+    );
+    // The release may reject its start before it has unlocked the directory.
+    await until(() => !existsSync(join(dir, 'lock')));
+    expect(await (await start('current')).query.summary()).toBe('a1 0');
   });
 });
 
