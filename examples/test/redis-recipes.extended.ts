@@ -9,7 +9,7 @@ import { openRedisPool } from '../hash-ring/shard-a-cache/node-redis.js';
 import { startRedis } from '../servers/server-process.js';
 
 type Node = { id: string; url: string };
-type RedisPool = Pool<Node, { get(key: string): Promise<string | null> }>;
+type RedisPool = Pool<Node, { get(key: string): Promise<string | null>; set(key: string, value: string): unknown }>;
 
 const POLLING = { timeout: 30_000 };
 /** With these, a server takes 100 s to load 10,000 keys, and answers between two keys. */
@@ -44,6 +44,22 @@ describeWith([REDIS], 'the Redis recipes', () => {
     expect([String(errors), statusOf(pool, 'a').state]).toEqual([expect.stringContaining(code), 'up']);
   });
 
+  test.each([
+    ['kill', {}, 'loaded'],
+    ['pause', {}, 'loaded'],
+    ['kill', { failover: false }, 'failed'],
+  ])('after a %s of the owner, with the options %j, a versioned get has %s', async (fault, options, outcome) => {
+    const [a, b] = [await start('a'), await start('b')];
+    const { pool, get } = openCache([a.node, b.node], options);
+    onTestFinished(() => pool.close());
+    await expect.poll(() => pool.status().up, POLLING).toBe(2);
+    const key = keyOwnedBy(pool, 'a');
+
+    await a.server[fault]();
+    expect(await get(key, 1, async () => 'loaded').catch(() => 'failed')).toBe(outcome);
+    expect(await b.admin.get(`${key}:v1`)).toBe(outcome === 'loaded' ? 'loaded' : null);
+  });
+
   test('a blocking command on its own connection does not hold up the cache', async () => {
     const { node, admin } = await start('a');
     const { pool, get } = openCache([node]);
@@ -63,7 +79,8 @@ describeWith([REDIS], 'the Redis recipes', () => {
     function open(nodes: Node[], options?: object) {
       const pool = openRecipe(nodes, options);
       onTestFinished(() => pool.close());
-      return { pool, get: (key: string) => pool.run(key, (redis) => redis.get(key), { idempotent: true }) };
+      const anyServer = { idempotent: true, failover: true };
+      return { pool, get: (key: string) => pool.run(key, (redis) => redis.get(key), anyServer) };
     }
 
     test('timeoutMs is passed on to the pool', async () => {
@@ -83,15 +100,42 @@ describeWith([REDIS], 'the Redis recipes', () => {
       await expect.poll(() => a.admin.get('key'), POLLING).toBe(null);
     });
 
-    test('with failover: false, a call fails if its server is down', async () => {
-      const [a, b] = [await start('a'), await start('b')];
-      const { pool, get } = open([a.node, b.node], { failover: false });
-      await expect.poll(() => pool.status().up, POLLING).toBe(2);
-      await a.server.kill();
-      await expect(get(keyOwnedBy(pool, 'a'))).rejects.toThrow();
+    test.each(['kill', 'pause'])(
+      'after a %s of its owner, a write fails and reaches no other server',
+      async (fault) => {
+        const [a, b] = [await start('a'), await start('b')];
+        const { pool } = open([a.node, b.node]);
+        await expect.poll(() => pool.status().up, POLLING).toBe(2);
+        const key = keyOwnedBy(pool, 'a');
+        const write = () => pool.run(key, (redis) => redis.set(key, 'milk'), { idempotent: true, timeoutMs: 200 });
+
+        await a.server[fault]();
+        await expect(write()).rejects.toThrow();
+        await expect.poll(() => statusOf(pool, 'a').state, POLLING).toBe('ejected');
+        await expect(write()).rejects.toMatchObject({ code: 'node-down' });
+        expect(await b.admin.dbsize()).toBe(0);
+      },
+    );
+
+    test.each([
+      ['a plain URL', 'redis://:secret@cache.invalid'],
+      ['a host', { id: 'a', host: 'cache.invalid' }],
+      ['an unset variable', { id: 'a', url: undefined }],
+      ['an empty variable', { id: 'a', url: '' }],
+      ['a URL object', { id: 'a', url: new URL('redis://:secret@cache.invalid') }],
+    ])('a node with %s is refused in every kind of list', async (_, node) => {
+      const message = "a server has no url; list each as { id: 'cache-1', url: 'redis://host:6379' }";
+      expect(() => open([node])).toThrow(new TypeError(message));
+      expect(() => open([]).pool.setNodes([node])).toThrow(new TypeError(message));
+
+      const { pool } = open(async () => [node]);
+      pool.on('error', () => {});
+      await expect
+        .poll(() => pool.status(), POLLING)
+        .toEqual({ up: 0, nodes: [], sourceError: expect.stringContaining(message) });
     });
 
-    test.each(['reloads its data', 'restarts'])('while a server %s, its calls fail over', async (event) => {
+    test.each(['reloads its data', 'restarts'])('while a server %s, calls that allow it fail over', async (event) => {
       const [a, b] = [await start('a', ...SLOW_LOADING, '--rdbcompression', 'no'), await start('b')];
       const { pool, get } = open([a.node, b.node]);
       const key = keyOwnedBy(pool, 'a');
