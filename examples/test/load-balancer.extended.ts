@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openPool } from '@dsys/hashring/pool';
 import { Pool as Connections } from 'undici';
+import undiciTimers from 'undici/lib/util/timers.js';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { createProxy } from '../hash-ring/load-balancer/proxy.js';
@@ -230,6 +231,81 @@ test('a body above maxBodyBytes gets 413, and its connection is closed', async (
   browser.write('POST / HTTP/1.1\r\nhost: proxy\r\ncontent-length: 100\r\n\r\norder');
   expect(await text(browser)).toMatch(/^HTTP\/1.1 413 .*connection: close/s);
   expect(router.pool.status().nodes).toMatchObject([{ calls: 0 }]);
+});
+
+test.each([
+  ['headers', 600_000, 301_000, 'done'],
+  ['body', 600_000, 301_000, 'done'],
+  ['body', 600_000, 601_000, 'UND_ERR_BODY_TIMEOUT'],
+  ['body', 60_000, 200_000, 'done'],
+  ['body', 60_000, 301_000, 'UND_ERR_BODY_TIMEOUT'],
+])('waiting for the %s with timeoutMs %i, a pause of %i ms gives %s', async (part, timeoutMs, pauseMs, outcome) => {
+  const backend = createServer();
+  const nodes = [{ id: 'a', url: `http://127.0.0.1:${await listen(backend)}` }];
+  const { pool, route } = openRouter(nodes, { timeoutMs, probe: () => true });
+  onTestFinished(() => pool.close());
+  const reply = route('key', { method: 'GET', path: '/' });
+  const result = reply.then(({ body }) => body.text()).catch((error) => error.code);
+  const [, response] = await once(backend, 'request');
+  if (part === 'body') {
+    response.flushHeaders();
+    await reply;
+  }
+
+  // The first tick starts undici's new timers.
+  undiciTimers.tick(0);
+  undiciTimers.tick(pauseMs);
+  response.end('done');
+  expect(await result).toBe(outcome);
+});
+
+const STALLED_UPLOAD = 'POST / HTTP/1.1\r\nhost: proxy\r\ncontent-length: 100\r\n\r\norder';
+
+test('the proxy drops connections beyond the 500th, which bounds the uploads in memory', async () => {
+  const router = openRouter([]);
+  onTestFinished(() => router.pool.close());
+  const proxy = createProxy(router);
+  const port = await listen(proxy);
+  const upload = () =>
+    connect(port, '127.0.0.1')
+      .on('error', () => {})
+      .write(STALLED_UPLOAD);
+  for (let i = 0; i < 500; i++) {
+    upload();
+    await once(proxy, 'request');
+  }
+
+  upload();
+  expect(await once(proxy, 'drop')).toMatchObject([{ localPort: port }]);
+});
+
+test('an upload that outlasts requestTimeout gets 408, and reaches no backend', async () => {
+  const router = openRouter([(await startBackend('a')).node]);
+  onTestFinished(() => router.pool.close());
+  const proxy = createProxy(router);
+  expect(proxy.requestTimeout).toBe(60_000);
+
+  Object.assign(proxy, { requestTimeout: 50, headersTimeout: 50, connectionsCheckingInterval: 10 });
+  const browser = connect(await listen(proxy), '127.0.0.1');
+  browser.write(STALLED_UPLOAD);
+  expect(await text(browser)).toMatch(/^HTTP\/1.1 408 /);
+  expect(router.pool.status().nodes).toMatchObject([{ calls: 0 }]);
+});
+
+test('a pipelined upload is read only after the previous response has ended', async () => {
+  const { node, responses } = await startBackend('a');
+  const router = openRouter([node]);
+  onTestFinished(() => router.pool.close());
+  const requests: IncomingMessage[] = [];
+  const proxy = createProxy(router).on('request', (request) => requests.push(request));
+  const browser = connect(await listen(proxy), '127.0.0.1');
+  const upload = 'POST / HTTP/1.1\r\nhost: proxy\r\nconnection: close\r\ncontent-length: 5\r\n\r\norder';
+  browser.write(`GET /events HTTP/1.1\r\nhost: proxy\r\n\r\n${upload}`);
+  await expect.poll(() => [responses.length, requests.length], EVENTUALLY).toEqual([1, 2]);
+  expect(requests[1]!.readableDidRead).toBe(false);
+
+  responses[0]!.end();
+  expect(await text(browser)).toContain('a order');
 });
 
 test('a WebSocket handshake gets 503 if there is no backend', async () => {

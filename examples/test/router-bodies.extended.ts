@@ -6,7 +6,6 @@ import { connect, createServer as createHttp2Server } from 'node:http2';
 import { join } from 'node:path';
 import { PassThrough, Readable, Stream } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@dsys/core/driver';
 import { newFolder } from '@dsys/machine-kit';
 import { FormData } from 'undici';
@@ -84,11 +83,6 @@ function* chunks() {
   for (let start = 0; start < BYTES.length; start += CHUNK_BYTES) yield BYTES.subarray(start, start + CHUNK_BYTES);
 }
 
-function* chunksInOneBuffer() {
-  const reused = Buffer.alloc(CHUNK_BYTES);
-  for (const chunk of chunks()) yield reused.fill(chunk);
-}
-
 async function* asynchronous(source: Iterable<unknown>) {
   yield* source;
 }
@@ -125,15 +119,14 @@ const STREAMED = {
   'a download': () => download((response) => response.end(BYTES)),
   'a file stream': () => createReadStream(newFile()),
   'a Readable of strings': () => Readable.from(TEXT.match(/.{100}/g)),
-  'a Readable with an encoding': () => createReadStream(newFile(), { highWaterMark: CHUNK_BYTES }).setEncoding('utf8'),
+  'a Readable of Uint16Arrays': () => Readable.from([...chunks()].map((chunk) => viewOf(Uint16Array, chunk))),
+  'a Readable of a generator': () => Readable.from(chunks()),
+  'a Readable of an async generator': () => Readable.from(asynchronous(chunks())),
   'a PassThrough': () => new PassThrough().end(BYTES),
+  'a paused stream': () => createReadStream(newFile()).pause(),
+  'a paused stream of strings': () => Readable.from([TEXT]).pause(),
   'a web stream': () => new Blob([...chunks()]).stream(),
-  'an array': () => [...chunks()],
-  'an array of Uint16Arrays': () => [...chunks()].map((chunk) => viewOf(Uint16Array, chunk)),
-  'a generator': chunks,
-  'a generator that reuses its buffer': chunksInOneBuffer,
-  'an async generator': () => asynchronous(chunks()),
-  'an async generator that reuses its buffer': () => asynchronous(chunksInOneBuffer()),
+  'a web stream of strings': () => ReadableStream.from(TEXT.match(/.{100}/g)),
 };
 
 /** Returns a request's body, or the value of its only field if it is a form. */
@@ -195,7 +188,7 @@ async function writeFirstChunk({ browser, body }): Promise<void> {
 
 const DELIVERED = { outcome: 200, arrived: [TEXT] };
 const FAILED = { outcome: expect.any(Error), arrived: [] };
-const TOO_LARGE = { outcome: expect.objectContaining({ name: 'RangeError', status: 413 }), arrived: [] };
+const TOO_LARGE = { outcome: expect.objectContaining({ status: 413 }), arrived: [] };
 const refused = (message: string) => ({
   outcome: expect.objectContaining({ name: 'TypeError', message: expect.stringContaining(message) }),
   arrived: [],
@@ -235,11 +228,40 @@ describe('a body that cannot be sent', () => {
     ["Node.js's own FormData", () => formOf(TEXT, new globalThis.FormData())],
     ['URLSearchParams', () => new URLSearchParams({ order: '1' })],
     ['a parsed JSON object', () => ({ order: 1 })],
-    ['a parsed JSON array', () => [1, 2]],
-    ['a Readable of objects', () => Readable.from([{ order: 1 }])],
+    ['a parsed JSON array', () => ['a', 'b']],
+    ['a parsed JSON number', () => 1],
+    ['an array of chunks', () => [...chunks()]],
+    ['a generator', chunks],
+    ['an async generator', () => asynchronous(chunks())],
   ])('%s is refused with a list of the supported kinds', async (_, create) => {
     const { send } = await setUp();
     expect(await send('POST', create())).toEqual(refused("a Blob, or the FormData of 'undici'"));
+  });
+
+  test.each([
+    ['a Readable', () => Readable.from([BYTES, { order: 1 }])],
+    ['a web stream', () => ReadableStream.from([BYTES, { order: 1 }])],
+  ])('%s of objects is refused', async (_, create) => {
+    const { send } = await setUp();
+    expect(await send('POST', create())).toEqual(refused('Received an instance of Object'));
+  });
+
+  test.each(['an incoming request with a length', 'a file stream', 'a Readable of a generator'])(
+    '%s with an encoding is refused, because decoding can change its bytes',
+    async (kind) => {
+      const { send } = await setUp();
+      const body = await STREAMED[kind]('POST');
+      expect(await send('POST', body.setEncoding('utf8'))).toEqual(refused('has an encoding'));
+    },
+  );
+
+  test.each([false, true])('a stream that is destroyed halfway is not sent (objectMode: %s)', async (objectMode) => {
+    const { send } = await setUp();
+    const body = new PassThrough({ objectMode });
+    const sent = send('POST', body);
+    await writeFirstChunk({ browser: body, body });
+    body.destroy();
+    expect(await sent).toEqual(FAILED);
   });
 
   test.each(['an incoming request with a length', 'an incoming HTTP/2 request', 'a web stream'])(
@@ -269,8 +291,8 @@ describe('a body that cannot be sent', () => {
 describe('maxBodyBytes', () => {
   test('is 1 MiB by default', async () => {
     const { send } = await setUp();
-    expect(await send('POST', [Buffer.alloc(2 ** 20), 'x'])).toEqual(TOO_LARGE);
-    expect((await send('POST', [Buffer.alloc(2 ** 20)])).outcome).toBe(200);
+    expect(await send('POST', Readable.from([Buffer.alloc(2 ** 20), 'x']))).toEqual(TOO_LARGE);
+    expect((await send('POST', Readable.from([Buffer.alloc(2 ** 20)]))).outcome).toBe(200);
   });
 
   test.each(Object.entries(STREAMED))('admits %s of that size, and refuses one more byte', async (_, create) => {
@@ -400,26 +422,21 @@ describe('the signal', () => {
 
     test.each([
       ['web stream', () => new ReadableStream()],
-      ['generator', stall],
+      ['Readable of a generator', () => Readable.from(stall())],
     ])('ends the wait for a stalled %s', (_, create) => expectAbort(create()));
 
-    test('destroys a stalled Readable', async () => {
-      const body = new PassThrough();
+    test.each([false, true])('destroys a stalled Readable (objectMode: %s)', async (objectMode) => {
+      const body = new PassThrough({ objectMode });
       await expectAbort(body);
       expect(body.destroyed).toBe(true);
     });
+  });
 
-    test('stops reading a generator', async () => {
-      let isExhausted = false;
-      function* generate() {
-        yield* chunks();
-        isExhausted = true;
-      }
-      const body = generate();
-      await expectAbort(body);
-      await nextTurn();
-      expect([body.next().done, isExhausted]).toEqual([true, false]);
-    });
+  test('can be a field of the request, as in undici', async () => {
+    const { pool, route } = openRouter([]);
+    onTestFinished(() => pool.close());
+    const signal = AbortSignal.abort();
+    await expect(route(KEY, { method: 'GET', path: '/', signal })).rejects.toBe(signal.reason);
   });
 
   test('keeps no listener, so that all requests of a connection can share it', async () => {
