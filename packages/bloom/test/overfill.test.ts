@@ -33,6 +33,27 @@ describe.each(['split-block', 'classic'])('a %s filter', (layout) => {
     expect(rate).toBeLessThan(0.25);
   });
 
+  test.each([2, 4, 12])('with %i generations refuses addIfNew by the rate of all of them', (generations) => {
+    const filter = RotatingBloomFilter.forItems({ expected: 4000, falsePositiveRate: 0.001, generations, layout });
+    const parts = filter.toParts().generations.map((generation) => new BloomFilter(generation));
+    for (let round = 0; fill(filter, 1) === 1; round++) {
+      for (const [i, generation] of parts.entries()) generation.addMany(keys(200, `${round}:${i}`));
+    }
+
+    const rate = keys(4000, 'other').filter((key) => filter.has(key)).length / 4000;
+    expect(rate).toBeGreaterThan(0.1);
+    expect(rate).toBeLessThan(0.25);
+  });
+
+  test.each([0.001, 0.01, 0.1])('with 12 generations for a rate of %d takes all expected keys', (falsePositiveRate) => {
+    const filter = RotatingBloomFilter.forItems({ expected: 2000, falsePositiveRate, generations: 12, layout });
+    for (let i = 0; i < 12; i++) {
+      filter.rotate();
+      filter.addMany(keys(2000, `${i}`));
+    }
+    expect(fill(filter, 1)).toBe(1);
+  });
+
   test('for a rate of 10 percent takes all of its expected keys, at any size', () => {
     for (const expected of [1, 7, 40, 43, 85, 128, 300, 1000, 30_000]) {
       expect(fill(Lean.forItems({ expected, falsePositiveRate: 0.1, layout }), expected)).toBe(expected);

@@ -39,7 +39,7 @@ import { BloomError, checkCompatible } from '../errors.js';
 import { lookUpEach } from '../filter/batch-lookup.js';
 import { BloomFilter, filterBytes, PARAMETER_BYTES, readFilter, writeFilter } from '../filter/bloom-filter.js';
 import type { BloomFilterParts } from '../filter/core-bloom-filter.js';
-import { checkNotOverfull } from '../filter/overfill.js';
+import { checkGenerationsNotOverfull } from '../filter/overfill.js';
 import { checkRate, resizeRemedy } from '../filter/rate-check.js';
 import { type ItemOptions, planBloomFilter, SIZING_POLICY } from '../filter/sizing.js';
 import { insert, insertAll, isIn } from '../layouts/dispatch.js';
@@ -224,12 +224,12 @@ export class RotatingBloomFilter extends Printable {
   /**
    * Adds a key. Returns true if it was definitely absent from all generations.
    *
-   * @throws BloomError `filter-full` while a generation is so full that over about 13 % of new keys would count as
+   * @throws BloomError `filter-full` while the generations are so full that over about 13 % of new keys would count as
    * duplicates. To accept such a rate, call {@link has} and {@link add}.
    */
   addIfNew(key: Key | HashedKey): boolean {
     if (arguments.length > 1) checkOneArgument('addIfNew', arguments);
-    for (const { words, hashCount } of this.#generations) checkNotOverfull(words, hashCount);
+    checkGenerationsNotOverfull(this.#generations, this.#current);
 
     hashedLanes(key, pair);
     const isNew = !this.#isIn(pair[0]! | 0, pair[1]! | 0);
