@@ -45,6 +45,8 @@ export async function deduplicate(redis: Redis, name: string, periodMs: number, 
    * has succeeded. If it fails, this rejects, and a redelivery runs again.
    *
    * A concurrent delivery to this instance waits for that outcome. One to another instance runs too.
+   *
+   * It rejects with `filter-full` if the filter is too full to tell whether an ID is a duplicate.
    */
   async function once(id: string, handle: () => unknown): Promise<boolean> {
     if (typeof handle !== 'function') {
@@ -53,19 +55,19 @@ export async function deduplicate(redis: Redis, name: string, periodMs: number, 
 
     while (running.has(id)) await Promise.allSettled([running.get(id)]);
 
-    const isNew = !current(filter).has(id);
-    if (isNew) {
-      const outcome = Promise.resolve().then(handle);
-      running.set(id, outcome);
-      try {
-        await outcome;
-      } finally {
-        running.delete(id);
-      }
+    // A duplicate renews its ID. Unlike `add`, `addIfNew` throws if too many new IDs look like duplicates.
+    if (current(filter).has(id)) return filter.addIfNew(id);
+
+    const outcome = Promise.resolve().then(handle);
+    running.set(id, outcome);
+    try {
+      await outcome;
+    } finally {
+      running.delete(id);
     }
 
-    current(filter).add(id); // A duplicate renews its ID.
-    return isNew;
+    current(filter).add(id);
+    return true;
   }
 
   return { ...syncing, once };
