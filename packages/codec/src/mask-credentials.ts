@@ -8,6 +8,7 @@
  */
 
 const MASK = '***';
+const MAY_HAVE_CREDENTIAL = /[@?#=]/;
 
 /** A host and an optional port, up to the path, query or fragment. A later `@` does not end a password. */
 const HOST_WITHOUT_USER_INFO = /^(?:(?:\[[^\]]*\]|[^:/?#@]+)(?::\d+)?[/?#]|\/)/;
@@ -24,7 +25,7 @@ const UNFINISHED_PASSWORD = /^[^:/?#@[]*:(?!\d*(?:[/?#]|\W*$))[^@]*$/;
  * @internal
  */
 export function maskAddress(address: string): string {
-  if (!/[@?#=]/.test(address)) return address;
+  if (!MAY_HAVE_CREDENTIAL.test(address)) return address;
 
   const [scheme = ''] = /^[^@?#]*?:\/\//.exec(address) ?? [];
   const rest = address.slice(scheme.length);
@@ -54,6 +55,8 @@ function maskParameters(text: string, scheme: string): string {
 export const maskAddressesIn = (text: string): string => text.replace(/.+/g, maskLine);
 
 function maskLine(line: string): string {
+  if (!MAY_HAVE_CREDENTIAL.test(line)) return line;
+
   const words = line.split(' ');
   const lastWithAt = words.findLastIndex((word) => word.includes('@'));
   const masked: string[] = [];
@@ -73,8 +76,8 @@ function hasUnfinishedPassword(word: string): boolean {
 }
 
 /**
- * Returns whether an address is the result of masking, and so cannot be dialed.
+ * Returns whether an address is the result of masking, and so cannot be dialed. A real password may contain `***` too.
  *
  * @internal
  */
-export const isMaskedAddress = (address: string): boolean => address.includes(MASK);
+export const isMaskedAddress = (address: string): boolean => address.includes(MASK) && maskAddress(address) === address;

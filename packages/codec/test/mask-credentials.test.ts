@@ -4,6 +4,7 @@ import { isMaskedAddress, maskAddress, maskAddressesIn } from '../src/mask-crede
 
 test.each([
   ['ws://app:secret@hub:80/a', 'ws://***@hub:80/a'],
+  ['ws://app:a***b@hub', 'ws://***@hub'],
   ['ws://secret@hub', 'ws://***@hub'],
   ['redis://:secret@hub', 'redis://***@hub'],
   ['redis://:123/secret@hub', 'redis://***@hub'],

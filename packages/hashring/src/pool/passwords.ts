@@ -6,6 +6,8 @@ import { isError, maskAddress, maskAddressesIn } from '@dsys/codec';
 
 /** It also ends a cycle of causes. */
 const MAX_DEPTH = 8;
+/** Every call to an ejected node fails with the same cause, and masking it takes longer than the rest of that call. */
+const safeErrors = /* @__PURE__ */ new WeakMap<object, unknown>();
 
 /** Returns the name of a node in messages. */
 export const nodeName = (id: string): string => `node ${JSON.stringify(maskAddress(id))}`;
@@ -14,7 +16,13 @@ export const nodeName = (id: string): string => `node ${JSON.stringify(maskAddre
  * Returns an error that is safe to print, with its causes: the error itself, or a copy of the same class. The copy masks
  * its texts, and hides the objects that it refers to, such as the `AUTH` command in an error of ioredis.
  */
-export function withoutCredentials(error: unknown, depth = 0): unknown {
+export function withoutCredentials(error: unknown): unknown {
+  if (!isError(error)) return maskError(error, 0);
+  if (!safeErrors.has(error)) safeErrors.set(error, maskError(error, 0));
+  return safeErrors.get(error);
+}
+
+function maskError(error: unknown, depth: number): unknown {
   if (typeof error === 'string') return maskAddressesIn(error);
   if (!isError(error)) return error;
   if (depth === MAX_DEPTH) return undefined;
@@ -42,8 +50,8 @@ function maskField(name: string, value: unknown, depth: number): unknown {
   // The `input` of an invalid URL can have any form, so no part of it is safe to show.
   if (name === 'input' && typeof value === 'string') return '***';
   if (name === 'errors' && Array.isArray(value)) {
-    const masked = value.map((each) => withoutCredentials(each, depth + 1));
+    const masked = value.map((each) => maskError(each, depth + 1));
     return masked.every((each, i) => each === value[i]) ? value : masked;
   }
-  return typeof value === 'string' || name === 'cause' ? withoutCredentials(value, depth + 1) : value;
+  return typeof value === 'string' || name === 'cause' ? maskError(value, depth + 1) : value;
 }
