@@ -10,7 +10,7 @@ export default defineService({
   state: [] as unknown[],
   commands: {
     invite: (guests, name: string) => guests.push(name), // Try: invite('<i>Zoë</i>')
-    stamp: (guests) => guests.push(new Date()),
+    draw: (guests) => guests.push(crypto.getRandomValues(new Uint32Array(1))[0]),
     hang() { for (;;); },
   },
 });`;
@@ -35,7 +35,7 @@ describeWith([CHROMIUM], 'the playground in a browser', () => {
     };
   }
 
-  test('on each protocol, a new definition survives a crash, and a command that reads the clock shows its divergence', async () => {
+  test('on each protocol, a new definition survives a crash, and a command that uses crypto shows its divergence', async () => {
     const { page, write, press, see, close } = await open();
     await write(GUESTS);
     await press('Start cluster');
@@ -48,7 +48,7 @@ describeWith([CHROMIUM], 'the playground in a browser', () => {
       await press('Call invite');
       await see('.play-result', '→ 2');
       await see('.play-state', '<i>Zoë</i>');
-      await press('Call stamp');
+      await press('Call draw');
       await see('.kit-sentence', 'diverged');
       await see('.play-member', 'differs');
     }

@@ -48,20 +48,33 @@ describe.each([
     const buggy = await play(preset('Buggy-lottery'), protocol);
     const advice = narrate(await buggy(call('draw')), protocol);
     expect(advice).toContain('diverged');
-    expect(advice.includes('this.now')).toBe(protocol !== 'PBFT');
-    const fixed = await play(preset('Buggy-lottery').replace('Math.random', 'this.random'), protocol);
+    expect(advice.includes('stop serving')).toBe(protocol !== 'PBFT');
+    expect((await buggy(call('draw'))).calls.at(-1)).toMatchObject({
+      outcome: 'failed',
+      result: expect.stringContaining(protocol === 'PBFT' ? 'OutcomeUnknown' : 'diverged'),
+    });
+    const fixed = await play(
+      preset('Buggy-lottery').replace('crypto.getRandomValues(ticket)[0]!', 'Math.random()'),
+      protocol,
+    );
     const { states, result } = await fixed(call('draw'));
     expect(states).toEqual(ids.map(() => expect.stringContaining(`winner: ${result}`)));
   });
 
-  test('a query that changes the state is named at once, and no command is blamed', async () => {
+  test('a query that sorts the state gets its result, and changes nothing', async () => {
     const act = await play(
-      'export default { state: [3, 1], commands: { add: (s, n) => s.push(n) }, queries: { top: (s) => s.sort(), copy: (s) => s.toSorted() } };',
+      'export default { state: [3, 1], commands: { add: (s, n) => s.push(n) }, queries: { top: (s) => s.sort() } };',
       protocol,
     );
-    expect((await act(call('copy', '', true))).mutatingQuery).toBeNull();
-    expect(narrate(await act(call('top', '', true)), protocol)).toContain('query top changed the state');
-    for (const view of (await act(add)).steps) expect(narrate(view, protocol)).not.toContain('not deterministic');
+    expect((await act(call('top', '', true))).result).toBe('[ 1, 3 ]');
+    expect((await act(add)).states).toEqual(ids.map(() => '[ 3, 1, 1 ]'));
+  });
+
+  test('a command that reads the clock gets one time on all members, or fails on PBFT', async () => {
+    const act = await play('export default { state: [], commands: { stamp: (s) => s.push(new Date()) } };', protocol);
+    const { calls, states } = await act(call('stamp'));
+    expect(calls[0]!.outcome).toBe(protocol === 'PBFT' ? 'failed' : 'returned');
+    expect(new Set(states).size).toBe(1);
   });
 
   test('a failover changes only its own row of the cost table', async () => {
@@ -73,7 +86,7 @@ describe.each([
     expect(column(failover)).toEqual(column(normal).with(-1, expect.stringMatching(/\d ms/)));
   });
 
-  test('a command that throws and invalid arguments fail only their own call', async () => {
+  test('a command that throws and invalid arguments fail only their own call, and change nothing', async () => {
     const act = await play(preset('Bank'), protocol);
     expect((await act(call('pay', "'ana', 'bo', 101"))).result).toContain('ana has only 100');
     for (const args of ['ana, bo, 1', "'ana"])

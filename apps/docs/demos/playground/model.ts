@@ -88,8 +88,6 @@ export interface View {
   readonly log: readonly string[];
   /** A mistake in the code that the latest action has revealed. */
   readonly warning: string | null;
-  /** The name of the latest query that changed the state. */
-  readonly mutatingQuery: string | null;
   /** The members that have replied to the client since the latest action. */
   readonly repliers: readonly string[];
 }

@@ -14,7 +14,7 @@ export function narrate(view: View, protocol: ProtocolName): string {
   const byzantine = running.filter(({ isLying }) => isLying);
   const pending = calls.find(({ outcome }) => outcome === 'pending');
 
-  if (members.some(({ agreement }) => agreement === 'differs')) return explainDivergence(view, protocol);
+  if (members.some(({ agreement }) => agreement === 'differs')) return explainDivergence(protocol);
   if (failed) return `${failed.id} has stopped by itself. The log below gives the reason.`;
   if (!running.some((member) => reach(member) >= quorum))
     return `No quorum: a call needs ${counted(quorum, 'connected member')}. ${running.length < quorum ? 'Restart a member' : 'Restore a link'}.`;
@@ -41,15 +41,12 @@ export function narrate(view: View, protocol: ProtocolName): string {
   return `Now crash the ${leaderTitle}, ${leader.id}, and call again. Or choose another protocol, and compare the costs.`;
 }
 
-function explainDivergence({ mutatingQuery }: View, protocol: ProtocolName): string {
-  if (mutatingQuery !== null) {
-    return `The states have diverged: the query ${mutatingQuery} changed the state of the member that ran it. A query must only read, so sort or change a copy.`;
-  }
-
-  // PBFT has no agreed clock, so `this.now` throws there.
-  const remedy =
-    protocol === 'PBFT' ? 'Use this.random(), and pass the time as an argument.' : 'Use this.random() and this.now.';
-  return `The states have diverged, so a command is not deterministic. Avoid Math.random(), Date and outside variables. ${remedy}`;
+function explainDivergence(protocol: ProtocolName): string {
+  const cause =
+    'The states have diverged, so the code is not deterministic. Avoid crypto, performance.now() and outside variables.';
+  // PBFT has no agreed clock, so a command that reads it fails.
+  if (protocol === 'PBFT') return `${cause} Use Math.random(), and pass the time as an argument.`;
+  return `${cause} Use Math.random() and Date. Members stop serving unless a majority shares their state.`;
 }
 
 /** A PBFT client first asks only f + 1 members, so a liar may have no opportunity to reply. */

@@ -45,23 +45,6 @@ export function checksumOf(state: unknown): number {
   return xxh32(contents(state));
 }
 
-/** Wraps queries so that they report a change to the state, which would otherwise show only after the next command. */
-export function watchQueries(queries: Functions, onMutation: (name: string) => void): Functions {
-  const watched = (name: string): Functions[string] =>
-    function (this: unknown, state, ...args) {
-      const before = checksumOf(state);
-      try {
-        return queries[name]!.call(this, state, ...args);
-      } finally {
-        if (checksumOf(state) !== before) onMutation(name);
-      }
-    };
-  // A query with a signature is an object, and stays as it is.
-  return Object.fromEntries(
-    Object.entries(queries).map(([name, run]) => [name, typeof run === 'function' ? watched(name) : run]),
-  );
-}
-
 /** A syntax error is thrown synchronously, as by `evaluate`. */
 export function loadDefinition(code: string, load: (specifier: string) => unknown): Promise<Definition> {
   // A definition that is copied from a guide imports `defineService` from an entry point that needs Node.js.

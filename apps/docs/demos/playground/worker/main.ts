@@ -6,19 +6,8 @@ import type { Request, View } from '../model.js';
 import { loadDefinition } from './definition.js';
 import { Session } from './session.js';
 
-/** Members on different machines never read the same time. Here they could, which would hide a command's use of it. */
-function skewDates(): void {
-  const { now } = Date;
-  let lastMs = 0;
-  Date.now = () => (lastMs = Math.max(lastMs + 1, now()));
-  globalThis.Date = new Proxy(Date, {
-    construct: (target, args, subclass) => Reflect.construct(target, args.length > 0 ? args : [Date.now()], subclass),
-  });
-}
-
 export const main: Main<Request, View | Failure> = ({ send, load }) => {
   const session = new Session();
-  skewDates();
   reportFailures(send);
   captureConsole((text) => session.print(text));
   return (request) => {

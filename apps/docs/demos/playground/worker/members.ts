@@ -75,11 +75,6 @@ export class Members {
     }));
   }
 
-  /** Makes the next view read all states again, although no member has applied a command. */
-  invalidate(): void {
-    for (const member of this.all) member.seen = { ...member.seen, root: undefined };
-  }
-
   /** Starts a state check if states differ, so that the members notice it too. Returns whether it did. */
   checkIfDiverged(): boolean {
     const diverged = this.view().find(({ agreement }) => agreement === 'differs');

@@ -3,7 +3,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { describeError } from '../../../runner/worker/evaluate.js';
 import { type Action, type Call, LATENCY_MS, type ProtocolName, type View } from '../model.js';
 import { type Client, startCluster } from './clusters.js';
-import { type Definition, describeValue, shorten, watchQueries } from './definition.js';
+import { type Definition, describeValue, shorten } from './definition.js';
 import { Members } from './members.js';
 import { Network } from './network.js';
 
@@ -28,18 +28,13 @@ export class Session {
   private members!: Members;
   private client!: Client;
   private warning: string | null = null;
-  private mutatingQuery: string | null = null;
   private hasHadFault = false;
   private startedMs = 0;
   private runUntilMs = 0;
 
   async start(given: Definition, protocol: ProtocolName): Promise<View> {
     const { clock, network } = this;
-    const service = {
-      ...given.service,
-      commands: { ...given.service.commands, [WARM_UP]: () => undefined },
-      queries: watchQueries(given.service.queries ?? {}, (name) => this.onMutatingQuery(name)),
-    };
+    const service = { ...given.service, commands: { ...given.service.commands, [WARM_UP]: () => undefined } };
     this.definition = { ...given, service };
     clock.suspend(Date.now()); // This sets the wall clock, which commands see as `this.now`.
 
@@ -87,12 +82,6 @@ export class Session {
 
   print(text: string): void {
     if (this.log.push(shorten(text)) > MAX_LISTED) this.log.shift();
-  }
-
-  private onMutatingQuery(name: string): void {
-    this.mutatingQuery = name;
-    this.warning = `The query ${name} changed the state. A query must only read, so sort or change a copy.`;
-    this.members.invalidate();
   }
 
   private apply(action: Action): void {
@@ -180,7 +169,6 @@ export class Session {
       calls: calls.slice(-MAX_LISTED),
       log: [...this.log],
       warning: this.warning,
-      mutatingQuery: this.mutatingQuery,
       repliers: [...network.repliers].sort(),
     };
   }
