@@ -6,11 +6,10 @@
  */
 import { isMap, isSet } from '@dsys/codec';
 
-/** Whether a value is an object with contents. Typed arrays count as single values. */
-export const isContainer = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !ArrayBuffer.isView(value);
+/** Whether a value is an object with contents. */
+export const isContainer = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-type Kind = 'array' | 'set' | 'map' | 'record';
+type Kind = 'array' | 'set' | 'map' | 'record' | 'bytes';
 
 /** The contents of an object at one moment. */
 export class Copy {
@@ -18,11 +17,19 @@ export class Copy {
   private readonly kind: Kind;
   /** The elements of an array or set, or else all keys followed by their values. One list is faster to compare than two. */
   readonly items: readonly unknown[];
+  /** The contents of a typed array, which has no `items`. */
+  private readonly bytes: Uint8Array | null;
 
   constructor(object: object) {
     this.object = object;
     this.kind = kindOf(object);
-    this.items = itemsOf(object, this.kind);
+    this.items = this.kind === 'bytes' ? [] : itemsOf(object, this.kind);
+    this.bytes = this.kind === 'bytes' ? bytesOf(object).slice() : null;
+  }
+
+  /** The number of keys, values or bytes. */
+  get size(): number {
+    return (this.bytes ?? this.items).length;
   }
 
   /** Whether the object still has these contents. */
@@ -37,6 +44,8 @@ export class Copy {
         return hasEntries(object as Map<unknown, unknown>, items);
       case 'set':
         return hasElements([...(object as Set<unknown>)], items);
+      case 'bytes':
+        return hasElements(bytesOf(object), this.bytes!);
     }
   }
 
@@ -60,14 +69,24 @@ export class Copy {
       case 'set':
         Set.prototype.clear.call(object);
         for (const item of items) Set.prototype.add.call(object, item);
+        return;
+      case 'bytes':
+        bytesOf(object).set(this.bytes!);
     }
   }
 }
 
 function kindOf(object: object): Kind {
   if (Array.isArray(object)) return 'array';
+  if (ArrayBuffer.isView(object)) return 'bytes';
   if (isMap(object)) return 'map';
   return isSet(object) ? 'set' : 'record';
+}
+
+/** Returns the memory of a typed array or `DataView`, without copying it. */
+function bytesOf(view: object): Uint8Array {
+  const { buffer, byteOffset, byteLength } = view as ArrayBufferView;
+  return new Uint8Array(buffer, byteOffset, byteLength);
 }
 
 /** Lists an object's contents. A subclass of `Array` or `Map` may iterate over something else, so its iterator is not used. */
@@ -112,7 +131,7 @@ function hasFields(object: Record<string, unknown>, items: readonly unknown[]): 
   return i === keyCount;
 }
 
-function hasElements(array: readonly unknown[], items: readonly unknown[]): boolean {
+function hasElements(array: ArrayLike<unknown>, items: ArrayLike<unknown>): boolean {
   if (array.length !== items.length) return false;
   for (let i = 0; i < array.length; i++) if (!Object.is(array[i], items[i])) return false;
   return true;

@@ -11,7 +11,10 @@
 
 import { BrandedError, wrongType } from '@dsys/codec';
 
-/** An event of a client history. Additional fields are ignored. */
+/**
+ * An event of a client history. Additional fields are ignored, but an event without `value` is refused if it has a field
+ * that seems to stand for it, such as `input` or `output`.
+ */
 export interface HistoryEvent {
   /** ID of the client. A client has one pending operation at a time, and may start another after `info`. */
   readonly process: string | number;
@@ -274,4 +277,19 @@ function checkShape(event: unknown, refuse: (why: string) => HistoryError): asse
   if (time !== undefined && (typeof time !== 'number' || !Number.isFinite(time))) {
     throw refuse('"time" must be a number');
   }
+
+  const misnamed = 'value' in event ? undefined : misnamedValueOf(event as HistoryEvent);
+  if (misnamed !== undefined) {
+    throw refuse(`"${misnamed}" would be ignored. Rename it to "value", or add "value": null if the event has none`);
+  }
+}
+
+/** Other names for `value`. If they were ignored, all writes and reads would have `null`, and any history would be legal. */
+const ARGUMENT_NAMES: readonly string[] = ['input', 'arg', 'args', 'argument', 'val'];
+const RESULT_NAMES: readonly string[] = ['output', 'result', 'val'];
+
+function misnamedValueOf(event: HistoryEvent): string | undefined {
+  const isSet = (name: string): boolean => (Reflect.get(event, name) ?? null) !== null;
+  if (event.type === 'invoke') return ARGUMENT_NAMES.find(isSet);
+  return event.type === 'ok' ? RESULT_NAMES.find(isSet) : undefined;
 }

@@ -46,7 +46,7 @@ export type Verdict =
  * Checks whether a history is linearizable with respect to a model.
  *
  * @throws HistoryError if the history is malformed.
- * @throws ModelError if the model throws.
+ * @throws ModelError if the model throws, or its `step` returns `false` or nothing instead of a state.
  * @example
  * ```ts
  * import { type HistoryEvent, linearizable, register } from '@dsys/check';

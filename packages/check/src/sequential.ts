@@ -44,7 +44,7 @@ interface Place<S> {
  * processes.
  *
  * @throws HistoryError if the history is malformed.
- * @throws ModelError if the model throws.
+ * @throws ModelError if the model throws, or its `step` returns `false` or nothing instead of a state.
  * @example
  * ```ts
  * import { type HistoryEvent, register, sequentiallyConsistent } from '@dsys/check';
@@ -113,7 +113,8 @@ function* follow<S>(place: Place<S>, model: Model<S>, init: SearchState<S>): Ite
     const operation = queue.operations[count];
     if (operation === undefined) continue;
     if (queue.after !== null && place.passed.get(queue.after.process)! < queue.after.count) continue;
-    const next = stepModel(model, place.states.get(operation.key) ?? init, operation);
+    const state = place.states.has(operation.key) ? (place.states.get(operation.key) as SearchState<S>) : init;
+    const next = stepModel(model, state, operation);
     if (next === ILLEGAL) continue;
     const passed = new Map(place.passed).set(queue, count + 1);
     yield { passed, states: new Map(place.states).set(operation.key, next), last: { operation, from: place } };

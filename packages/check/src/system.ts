@@ -1,5 +1,5 @@
 import { assert, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { textOf } from './model.js';
+import { fingerprintOf } from './state-fingerprint.js';
 import type { Action, Rename, Violation, World } from './world.js';
 
 const OPTION_NAMES: OptionNames<WorldSystemOptions<unknown, unknown>> = { actions: true, complete: true };
@@ -23,9 +23,10 @@ export interface TransitionSystem<S> {
    */
   again?(state: S, action: string): S;
   /**
-   * Returns a string that is equal only for equal states.
+   * Returns a string that is equal only for equal states. It is required if a state contains a function, a private or
+   * non-enumerable field, or a built-in object such as a `Date`.
    *
-   * @defaultValue {@link textOf}
+   * @defaultValue a text of the state's data, like {@link textOf}
    */
   fingerprint?(state: S): string;
   /** Returns a violation of the system's built-in invariants, or null. */
@@ -129,7 +130,7 @@ export const canonicalUnder =
 export const leastOf =
   <S>(variants: (state: S) => Iterable<S>) =>
   (state: S): string =>
-    least([...variants(state)].map(textOf));
+    least([...variants(state)].map(fingerprintOf));
 
 /**
  * Returns all n! permutations of the items.

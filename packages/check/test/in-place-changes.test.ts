@@ -1,10 +1,10 @@
-/** A model that changes a `Map` or `Set` in place gets the verdicts of its twin that does not. */
+/** A model that changes a `Map`, `Set` or typed array in place gets the verdicts of its twin that does not. */
 import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, linearizable, ModelError, sequentiallyConsistent, set, textOf } from '../src/index.js';
 import { randomHistory, sequentialHistory } from './random-history.js';
 
-/** The built-in `set` model, with its members in the `Set`, `Map`, array or object that `membersOf` finds in the state. */
+/** The built-in `set` model, with its members in the `Set`, `Map`, array, typed array or object that `membersOf` finds in the state. */
 const inPlace = (init, membersOf) => ({
   name: 'in place',
   init,
@@ -21,6 +21,10 @@ function accessTo(members) {
   if (members instanceof Set) return members;
   if (members instanceof Map) {
     return { has: (x) => members.has(x), add: (x) => members.set(x, true), delete: (x) => members.delete(x) };
+  }
+  if (ArrayBuffer.isView(members)) {
+    const at = (x) => 'xy'.indexOf(x);
+    return { has: (x) => members[at(x)] === 1, add: (x) => members[at(x)]++, delete: (x) => members[at(x)]-- };
   }
   if (Array.isArray(members)) {
     return {
@@ -54,6 +58,11 @@ const withGetter = () => ({
   },
 });
 
+function overlapping() {
+  const whole = new Uint8Array(2);
+  return [whole.subarray(0, 1), whole];
+}
+
 const SHAPES = [
   ['a Set', () => new Set(), (state) => state],
   ['a Map', () => new Map(), (state) => state],
@@ -70,6 +79,11 @@ const SHAPES = [
   ['a Set in an instance with a private field', () => new Tags(), (state) => state.members()],
   ['a Set in a subclass of Map', () => new Groups([['a', new Set()]]), (state) => state.members()],
   ['a Set behind a getter', withGetter, (state) => state.both[0]],
+  ['a Uint8Array', () => new Uint8Array(2), (state) => state],
+  ['a part of a Buffer', () => Buffer.alloc(8).subarray(3, 5), (state) => state],
+  ['a Float64Array in a frozen object', () => Object.freeze({ cells: new Float64Array(2) }), (state) => state.cells],
+  ['an Int32Array in a Map', () => new Map([['a', new Int32Array(2)]]), (state) => state.get('a')],
+  ['typed arrays that overlap', overlapping, ([, whole]) => whole],
 ];
 
 const FIRST_SEED = Number(process.env.DSYS_SEED ?? 1);

@@ -59,8 +59,8 @@ export const mutants: readonly Mutant[] = [
     id: 'K7',
     sentence: 'The symmetry option is ignored.',
     file: 'src/explore.ts',
-    find: 'this.fingerprint = options.symmetry ?? this.show;',
-    replace: 'this.fingerprint = this.show;',
+    find: 'this.fingerprint = options.symmetry ?? ',
+    replace: 'this.fingerprint = ',
     killedBy: EXPLORE,
   },
   {

@@ -70,7 +70,7 @@ function stepCas(state: unknown, { input, output, end }: Operation): unknown {
   if (!Array.isArray(input) || input.length !== 2) throw new RangeError('the value of "cas" must be [from, to]');
   const matches = same(state, input[0]);
   if (output === false) return matches ? ILLEGAL : state;
-  if (matches) return input[1];
+  if (matches) return input[1] ?? null;
   // If the outcome is unknown, the comparison may have failed and left the register unchanged.
   return end === Number.POSITIVE_INFINITY ? state : ILLEGAL;
 }
