@@ -3,7 +3,7 @@
  * quorum-merging`
  */
 import { below, type ProtocolTypes } from '@dsys/core';
-import type { SimulateOptions, System, Workload, World } from '@dsys/sim';
+import type { Monitor, SimulateOptions, System, Workload, World } from '@dsys/sim';
 import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
 import { amountEntry, countIn, encodePut, encodeRemove } from '../src/records/crdt.js';
 import { entriesOf } from '../src/records/record.js';
@@ -47,6 +47,27 @@ export const workload: Workload<QuorumTypes, Part> = {
     type: outcome === 'stored' ? 'ok' : outcome === 'unknown' ? 'info' : 'fail',
     value,
   }),
+};
+
+/** Checks every write to a disk, so it finds a double count before the run ends. Its state counts the increments per key. */
+const noExtraIncrements: Monitor<QuorumTypes, Readonly<Record<string, number>>> = {
+  name: 'a stored counter never exceeds the requested increments',
+  init: {},
+  only: ['asked', 'persist'],
+  observe(requested, event, report) {
+    if (event.type === 'asked' && event.event.f === 'count') {
+      const key = String(event.event.key);
+      return { ...requested, [key]: (requested[key] ?? 0) + 1 };
+    }
+    if (event.type !== 'stepped') return requested;
+
+    for (const write of event.outputs.flatMap((output) => (output.type === 'persist' ? output.writes : []))) {
+      if (write.type !== 'keep' || !write.key.startsWith('counter/')) continue;
+      const [count, most] = [countIn(entriesOf(write.record)), requested[write.key] ?? 0];
+      if (count > most) report.broken(`${event.node} stores ${count} in ${write.key}, after ${most} increments.`);
+    }
+    return requested;
+  },
 };
 
 /** Checks that every acknowledged increment was counted, and no rejected one. */
@@ -96,6 +117,7 @@ export const system: System<QuorumTypes, Part> = {
   nodes: NODES.map(({ id }) => id),
   options: (id, { disk }) => ({ ...SMALL, incarnation: disk, seed: NODES.findIndex((node) => node.id === id) }),
   workload,
+  monitors: [noExtraIncrements],
   checkAfterRecovery: (world) => replicasDiffer(world) ?? miscounted(world) ?? misplaced(world),
 };
 
