@@ -47,6 +47,17 @@ test('an exceeded budget ends the fault without waiting for pending requests', a
   expect([affected, isFaulty()]).toEqual([5, false]);
 });
 
+test.each(['a', 'b'])(
+  'one failed assertion in a request to %s is not ok, although the budget allows an error',
+  async (id) => {
+    let requests = 0;
+    const request = (to: string) => expect(to === id && ++requests === 5, 'wrong answer').toBe(false);
+    const { verdict, summary } = await run({ request });
+    expect(verdict).toBe('unknown');
+    expect(summary).toMatch(new RegExp(`assertion failed in a request to ${id}: wrong answer.*experiment\\.test\\.ts`));
+  },
+);
+
 test('a fault that also breaks the control is unknown', async () => {
   expect((await run({ request: () => respond(!isFaulty()) })).summary).toMatch(/^unknown.*the control failed/s);
 });

@@ -1,4 +1,5 @@
 /** The stores here are variables of the test, so that each verdict is certain. */
+import assert from 'node:assert';
 import { readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import {
@@ -385,18 +386,43 @@ test.each([
   await expect(run(set(), options as never)).rejects.toThrow(message);
 });
 
-test('a failed assertion in a call is no anomaly, but the first one is printed with its place', async () => {
+/** Makes one call of a workload's function fail after it has taken effect. */
+function failingOnce(call, fail, at = 3) {
+  let calls = 0;
+  return (...parameters) => {
+    const result = call(...parameters);
+    if (++calls === at) fail();
+    return result;
+  };
+}
+
+function setThatFails(where: 'add' | 'read', fail: () => unknown, at?: number) {
+  const elements = new Set<number>();
+  const calls = { add: (element: number) => elements.add(element), read: () => elements };
+  return setWorkload({ ...calls, [where]: failingOnce(calls[where], fail, at) });
+}
+
+test.each([
+  ['expect in a write', 'add', () => expect(1, 'wrong answer').toBe(2), 3, {}],
+  ['node:assert in a read', 'read', () => assert.fail('wrong answer'), 3, {}],
+  ['the initial read', 'read', () => assert.fail('wrong answer'), 1, {}],
+  ['a definite failure', 'read', () => assert.fail('wrong answer'), 3, { isDefiniteFailure: () => true }],
+] as const)('a failed assertion is an anomaly that names its place: %s', async (_what, where, fail, at, options) => {
+  const { verdict, anomalies, summary } = await run(setThatFails(where, fail, at), options);
+  expect([verdict, anomalies.map(({ name }) => name)]).toEqual(['illegal', ['failed-assertion']]);
+  expect(summary).toMatch(/wrong answer.*record\.test\.ts:\d+/);
+});
+
+test.each([
+  ['a typo', new TypeError('wrong answer'), [[expect.stringMatching(/typo.*wrong answer.*record\.test\.ts/s)]]],
+  ["a server's AssertionError", new Error('500: AssertionError'), []],
+])('%s fails only its call', async (_what, error, printed) => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const elements = new Set<number>();
-  const add = (element: number) => {
-    if (elements.add(element).size === 1) throw new Error('busy');
-    expect(elements.size, 'wrong answer').toBeGreaterThan(3);
+  const fail = () => {
+    throw error;
   };
 
-  const { verdict, history } = await run(setWorkload({ add, read: () => elements }));
-  expect([verdict, history.filter(({ error }) => error?.includes('wrong answer')).length]).toEqual(['ok', 2]);
-  expect(write.mock.calls).toEqual([
-    [expect.stringMatching(/only its call.*history.*wrong answer.*record\.test\.ts/s)],
-  ]);
+  expect(await run(setThatFails('add', fail))).toMatchObject({ verdict: 'ok', counts: { info: 1 } });
+  expect(write.mock.calls).toEqual(printed);
 });

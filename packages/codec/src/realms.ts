@@ -24,11 +24,18 @@ export const isDate = (value: unknown): value is Date => value instanceof Date |
 export const isError = (value: unknown): value is Error =>
   value instanceof Error || hasTag(value, '[object Error]') || hasTag(value, '[object DOMException]');
 
-/** @internal Returns whether an error is a test's failed assertion or a typo. The `TypeError` of `fetch` has a cause. */
-export const isLikelyBug = (error: unknown): error is Error =>
+/**
+ * @internal Returns whether an error is a failed assertion of Node.js, Chai, Vitest, Jest or these packages. A message
+ * that only mentions one does not count, because it may quote the response of a server.
+ */
+export const isFailedAssertion = (error: unknown): error is Error =>
   isError(error) &&
-  (/Assert\w*Error|JestExtendError|Matcher error/.test(`${error.constructor?.name} ${error.name} ${error.message}`) ||
-    (/^(?:Type|Reference)Error$/.test(error.name) && error.cause === undefined));
+  (/Assert\w*Error|JestExtendError|InvariantViolation/.test(`${error.constructor?.name} ${error.name}`) ||
+    /^\S*expect\(.*Matcher error/s.test(error.message));
+
+/** @internal Returns whether an error looks like a typo. The `TypeError` of `fetch` has a cause. */
+export const isLikelyTypo = (error: unknown): error is Error =>
+  isError(error) && /^(?:Type|Reference)Error$/.test(error.name) && error.cause === undefined;
 
 /** @internal The built-in classes that hold plain data. */
 export type BuiltInClass = 'Object' | 'Array' | 'Map' | 'Set' | 'Date' | 'Uint8Array';

@@ -11,6 +11,7 @@ import { World } from './world/world.js';
  * Simulates a system with one seed. An invariant violation is returned in the result and is not thrown.
  *
  * @throws RangeError if an option is invalid.
+ * @throws TypeError if a monitor would check nothing, for example because it is async or returns `false`.
  * @example
  * ```ts
  * import type { ProtocolTypes } from '@dsys/core';

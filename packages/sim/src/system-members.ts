@@ -7,7 +7,7 @@ import type { ProtocolTypes } from '@dsys/core';
 import type { ServiceSystem, ServiceWorkload } from './services/system.js';
 import type { System, Workload } from './system.js';
 
-/** Either kind of system may have both lists. `noteMisplacedInvariants` warns if the wrong one has invariants. */
+/** Either kind of system may have both lists. `refuseMisplacedInvariants` throws if the wrong one has invariants. */
 const SHARED = {
   name: true,
   nodes: true,

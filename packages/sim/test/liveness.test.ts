@@ -1,4 +1,4 @@
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   disruptsSlowElections,
   type LastingFault,
@@ -335,22 +335,13 @@ test.each([
   expect(disruptsSlowElections(planWith({ core, outside, flushUs, faults }))).toBe(expected);
 });
 
-test.each([
-  [2, {}, 1],
-  [2, { maxOutside: 0 }, 0],
-  [3, {}, 0],
-])(
-  'two runs of %i nodes with the options %j warn %i times that no node can be outside',
-  async (size, liveness, times) => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
-    onTestFinished(() => warn.mockRestore());
-    const system = { ...replicatedWrites(), nodes: NODES.slice(0, size) };
-    for (const seed of [1, 2]) await run(system, liveness, { seed, maxEvents: 1 });
-    expect(warn.mock.calls.flat()).toEqual(
-      Array(times).fill(expect.stringContaining('no node can be outside the core')),
-    );
-  },
-);
+test('a system without a minority is refused, unless maxOutside is set', async () => {
+  const runWith = (size, liveness) =>
+    run({ ...replicatedWrites(), nodes: NODES.slice(0, size) }, liveness, { maxEvents: 1 });
+  await expect(runWith(2, {})).rejects.toThrow('no node can be outside the core');
+  expect((await runWith(2, { maxOutside: 0 })).liveness.plan.outside).toEqual([]);
+  expect((await runWith(3, {})).liveness.plan.outside).toHaveLength(1);
+});
 
 describe('shrinking a stall', () => {
   const faults: LastingFault[] = [DEAD, { kind: 'pauses', node: 'n2', afterUs: 0, downUs: 1_000, upUs: SECOND }];

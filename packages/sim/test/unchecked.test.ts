@@ -1,10 +1,12 @@
-/** A batch that examines no answer says so. */
-import { expect, test, vi } from 'vitest';
+/** A batch that examines no answer, or is aborted, does not pass. */
+import { describe, expect, test } from 'vitest';
 import {
   NO_FAULTS,
   type ServiceSystem,
   type SimulateSeedsOptions,
+  simulate,
   simulateSeeds,
+  simulateService,
   simulateServiceSeeds,
   summaryLines,
 } from '../src/index.js';
@@ -28,35 +30,49 @@ const forgetful: ServiceSystem<object> = {
   workload: { next: () => null, describe: () => ({ f: 'write' }), ask: () => ({ type: 'ok' }) },
 };
 
-test('without a judge or an invariant, the totals, the summary and the matcher report unchecked seeds', async () => {
-  using warn = vi.spyOn(console, 'warn').mockReturnValue();
-  const result = await simulateServiceSeeds(forgetful, BRIEF);
-  const warning = expect.stringMatching(/no answer was checked in 2 seeds.*judge/);
-  expect(result.totals).toMatchObject({ outcome: 'held', counted: 2, unchecked: 2 });
-  expect(summaryLines(result.totals).at(-1)).toEqual(warning);
-  expect(simMatchers.toPassSimulation(result).pass).toBe(true);
-  expect(warn.mock.calls).toEqual([[warning]]);
-});
+const any = { name: 'any', init: 0, observe: () => 0 };
+const judge = () => ({ verdict: 'ok' }) as const;
+const { seeds: _, minimumActivity: __, ...ONE } = { ...BRIEF, seed: 1 };
 
-test('a judge or an invariant removes the warning', async () => {
-  const invariants = [{ name: 'any', init: 0, observe: () => 0 }];
-  const judged = await simulateServiceSeeds(forgetful, { ...BRIEF, judge: () => ({ verdict: 'ok' }) });
-  for (const { totals } of [judged, await simulateServiceSeeds({ ...forgetful, invariants }, BRIEF)]) {
-    expect(totals).not.toHaveProperty('unchecked');
+describe.each([
+  ['a service', forgetful, 'invariants', simulateServiceSeeds, simulateService],
+  ['a protocol', { ...randomPings, monitors: [] }, 'monitors', simulateSeeds, simulate],
+])('%s', (_kind, system, field, runBatch, runSeed) => {
+  const checked = { ...system, [field]: [any] };
+
+  test('proves nothing in a batch without a judge or an invariant', async () => {
+    const result = await runBatch(system, BRIEF);
+    expect(result.totals).toMatchObject({ outcome: 'nothing-proven', counted: 2, unchecked: 2 });
+    expect(summaryLines(result.totals).at(-1)).toMatch(/no answer was checked.*judge/);
+    expect(simMatchers.toPassSimulation(result).pass).toBe(false);
+  });
+
+  test.each([
+    ['a judge', system, { judge }],
+    ['an invariant', checked, {}],
+    ['no history', system, { recordHistory: false }],
+  ])('passes in a batch with %s', async (_what, each, options) => {
+    const { totals } = await runBatch(each, { ...BRIEF, ...options });
+    expect(totals.outcome).toBe('held');
     expect(summaryLines(totals).at(-1)).toBe('violations    none');
-  }
-});
+  });
 
-test('a protocol is unchecked if it has no monitor', () => {
-  expect(simulateSeeds(randomPings, BRIEF).totals).not.toHaveProperty('unchecked');
-  expect(simulateSeeds({ ...randomPings, monitors: [] }, BRIEF).totals.unchecked).toBe(2);
-});
+  test('passes as a single result only if it has an invariant or no history', async () => {
+    const { pass, message } = simMatchers.toPassSimulation(await runSeed(system, ONE));
+    expect([pass, message()]).toEqual([false, expect.stringContaining('no answer was checked')]);
+    expect(simMatchers.toPassSimulation(await runSeed(checked, ONE)).pass).toBe(true);
+    expect(simMatchers.toPassSimulation(await runSeed(system, { ...ONE, recordHistory: false })).pass).toBe(true);
+  });
 
-test('invariants in the field of the other kind of system do not count as checks', async () => {
-  using _warn = vi.spyOn(console, 'warn').mockReturnValue();
-  const misplaced = [{ name: 'any', init: 0, observe: () => 0 }];
-  const service = { ...forgetful, monitors: misplaced };
-  const protocol = { ...randomPings, monitors: undefined, invariants: misplaced };
-  expect((await simulateServiceSeeds(service, BRIEF)).totals.unchecked).toBe(2);
-  expect(simulateSeeds(protocol, BRIEF).totals.unchecked).toBe(2);
+  test.each([
+    [1, 'nothing-proven', 'Inconclusive: the batch was aborted after 1 of 2 seeds.'],
+    [2, 'held', 'violations    none'],
+  ])('with an abort after %i of 2 seeds has the outcome %s', async (count, outcome, lastLine) => {
+    const stop = new AbortController();
+    const onProgress = ({ seeds }) => seeds === count && stop.abort();
+    const result = await runBatch(checked, { ...BRIEF, signal: stop.signal, onProgress });
+    expect(result).toMatchObject({ totals: { outcome, seeds: count }, failure: null });
+    expect(summaryLines(result.totals).at(-1)).toBe(lastLine);
+    expect(simMatchers.toPassSimulation(result).pass).toBe(outcome === 'held');
+  });
 });

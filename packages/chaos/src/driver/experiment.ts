@@ -1,8 +1,8 @@
 /** Controlled experiments, after "ChAP: Chaos Automation Platform" (Netflix Technology Blog, 2017). */
-import { abortable, type OptionNames, resolveOptions } from '@dsys/codec';
+import { abortable, isFailedAssertion, type OptionNames, resolveOptions } from '@dsys/codec';
 import { Budget } from '../budget.js';
 import type { Cluster } from '../cluster-types.js';
-import { messageOf } from '../errors.js';
+import { describeAssertion, messageOf } from '../errors.js';
 import { percentiles, type Sample } from '../report/summary.js';
 import type { ExperimentOptions, ExperimentResult, InstanceStats } from '../run-types.js';
 import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from '../validation.js';
@@ -72,8 +72,16 @@ export async function experiment<Id extends string>(
   const budget = new Budget(limit, maxSlowdownMs);
   const control: Instance<Id> = { id: options.control, name: `Control (${options.control})`, samples: [] };
   const treated: Instance<Id> = { id: options.experiment, name: `Experiment (${options.experiment})`, samples: [] };
-  const send = (id: Id): Promise<void> =>
-    withTimeout(async (signal) => requireSuccess(await request(id, { signal })), run.timeoutMs, run.signal);
+  let failedAssertion: string | undefined;
+
+  async function send(id: Id): Promise<void> {
+    try {
+      await withTimeout(async (signal) => requireSuccess(await request(id, { signal })), run.timeoutMs, run.signal);
+    } catch (error) {
+      if (isFailedAssertion(error)) failedAssertion ??= `a request to ${id}: ${describeAssertion(error)}`;
+      throw error;
+    }
+  }
 
   async function comparePair(): Promise<boolean> {
     const pair = await Promise.all([measure(() => send(control.id)), measure(() => send(treated.id))]);
@@ -97,6 +105,9 @@ export async function experiment<Id extends string>(
 
   const startedAt = performance.now();
   await run.execute(() => budget.status(), runPhases);
+  if (failedAssertion !== undefined) {
+    run.problems.push(`An assertion failed in ${failedAssertion}. If the budget covers that, throw an ordinary Error.`);
+  }
   return resultOf(run, budget, [control, treated], startedAt);
 }
 

@@ -3,11 +3,11 @@
  *
  * A slow machine cannot cause a false anomaly. An invocation is recorded before its call and a completion after it, so
  * delays only widen an operation's interval. An error or a timeout is recorded as `info`, which permits either outcome,
- * unless the user declares the error definite.
+ * unless the user declares the error definite. A failed assertion in a call is also an anomaly.
  */
-import { isLikelyBug } from '@dsys/codec';
+import { isFailedAssertion, isLikelyTypo } from '@dsys/codec';
 import { below, type Random } from '@dsys/codec/random';
-import { messageOf, printable } from '../errors.js';
+import { describeAssertion, messageOf, printable } from '../errors.js';
 import type { Sample } from '../report/summary.js';
 import { CorruptValue, timeOf } from '../workloads/results.js';
 import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.js';
@@ -20,6 +20,9 @@ interface Completion {
   readonly error?: string;
 }
 
+const CORRUPT_VALUE = 'a read returned a value that no client wrote; if that is an error response, make the read throw';
+const FAILED_ASSERTION = 'an assertion failed in a call; if a fault may cause that, throw an ordinary Error instead';
+
 export class Recorder {
   readonly history: RecordedEvent[] = [];
   readonly counts = { ok: 0, fail: 0, info: 0 };
@@ -27,8 +30,10 @@ export class Recorder {
   readonly samples: Map<number, Sample> = new Map();
   /** Before the initial read has succeeded, a corrupt value is more likely a mistake in the test. */
   hasReadInitialState = false;
-  /** The invocations of the reads that returned a corrupt value. */
-  private readonly corruptReads: number[] = [];
+  /** The errors of the reads that returned a corrupt value, by the index of their invocation. */
+  private readonly corruptReads = new Map<number, string>();
+  /** The failed assertions, by the index of their call's invocation. */
+  private readonly failedAssertions = new Map<number, string>();
   private hasWarned = false;
   private readonly run: Run;
   private readonly isDefiniteFailure: (error: Error) => boolean;
@@ -69,15 +74,22 @@ export class Recorder {
     return `${ok} operations succeeded, ${fail} failed, and ${info} have an unknown outcome`;
   }
 
-  /** Returns the anomalies that a checker cannot see, because a corrupt value is recorded as an error. */
+  /** Returns the anomalies that a checker cannot see, because the history records them as errors. */
   anomalies(): Anomaly[] {
-    const { history, samples, corruptReads: invocations } = this;
-    if (invocations.length === 0) return [];
-    const title = 'a read returned a value that no client wrote; if that is an error response, make the read throw';
-    const explanation = invocations.map(
-      (index) => `Client ${history[index]!.process} at ${timeOf(history, index)}: ${samples.get(index)!.error}`,
+    return [
+      ...this.anomalyOf('corrupt-value', CORRUPT_VALUE, this.corruptReads),
+      ...this.anomalyOf('failed-assertion', FAILED_ASSERTION, this.failedAssertions),
+    ];
+  }
+
+  private anomalyOf(name: string, title: string, errors: ReadonlyMap<number, string>): Anomaly[] {
+    if (errors.size === 0) return [];
+
+    const { history } = this;
+    const explanation = [...errors].map(
+      ([index, error]) => `Client ${history[index]!.process} at ${timeOf(history, index)}: ${error}`,
     );
-    return [{ name: 'corrupt-value', title, explanation, invocations }];
+    return [{ name, title, explanation, invocations: [...errors.keys()] }];
   }
 
   private async complete(index: number, call: (signal: AbortSignal) => Promise<Completion>): Promise<Completion> {
@@ -93,13 +105,14 @@ export class Recorder {
     } catch (error) {
       this.run.signal.throwIfAborted();
       const isCorrupt = error instanceof CorruptValue;
-      if (!isCorrupt && isLikelyBug(error) && !this.hasWarned) {
+      if (!isCorrupt && isLikelyTypo(error) && !this.hasWarned) {
         this.hasWarned = true;
-        const remedy = "To fail the test, assert that the result's history has no such error.";
-        printProgress(printable(`a failed assertion or a typo fails only its call. ${remedy}\n${error.stack}`));
+        printProgress(printable(`an error fails only its call, but this one may be a typo:\n${error.stack}`));
       }
 
-      if (isCorrupt && this.hasReadInitialState) this.corruptReads.push(index);
+      if (isCorrupt && this.hasReadInitialState) this.corruptReads.set(index, messageOf(error));
+      if (isFailedAssertion(error)) this.failedAssertions.set(index, describeAssertion(error));
+
       const isDefinite = !isCorrupt && !callSignal?.aborted && this.isDefiniteFailure(Object(error));
       return { type: isDefinite ? 'fail' : 'info', error: messageOf(error) };
     }

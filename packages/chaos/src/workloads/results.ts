@@ -29,8 +29,9 @@ export function toIntegers(values: unknown): number[] {
 }
 
 export function isResponse(result: unknown): result is Response {
-  const response = result as Response | undefined;
-  return typeof response?.ok === 'boolean' && typeof response.arrayBuffer === 'function';
+  // A call may return the result of `expect`, on which reading `ok` makes an assertion.
+  const response = Object(result) as Response;
+  return 'arrayBuffer' in response && typeof response.ok === 'boolean' && typeof response.arrayBuffer === 'function';
 }
 
 /** Throws for an HTTP error, which `fetch` does not, and reads the body to free the connection. */

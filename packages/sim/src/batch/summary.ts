@@ -5,14 +5,14 @@ import type { SeedReport } from './seed-report.js';
 
 /** The outcome of a batch of seeds. */
 export type Outcome =
-  /**
-   * No invariant was violated, at least one seed was conclusive, and every coverage assertion was hit. That says nothing
-   * about the answers if {@link Totals.unchecked} is set.
-   */
+  /** No invariant was violated, at least one seed was conclusive, and every coverage assertion was hit. */
   | 'held'
   /** An invariant was violated. */
   | 'broken'
-  /** No invariant was violated, but no seed was conclusive or a coverage assertion was never hit. */
+  /**
+   * No invariant was violated, but no seed was conclusive, a coverage assertion was never hit, a history had neither a
+   * judge nor an invariant, or the batch was aborted.
+   */
   | 'nothing-proven';
 
 /** Statistics of a batch, as JSON. */
@@ -21,8 +21,10 @@ export interface Totals {
   readonly seeds: number;
   /** Number of seeds whose runs were conclusive. */
   readonly counted: number;
-  /** Number of seeds in which no answer was checked, because there was neither a judge nor an invariant. Absent if 0. */
+  /** Number of seeds that recorded a history, but had neither a judge nor an invariant to check it. Absent if 0. */
   readonly unchecked?: number;
+  /** Number of seeds that did not run, because the batch was aborted. Absent if 0. */
+  readonly skipped?: number;
   readonly violations: readonly { readonly seed: number; readonly invariant: string; readonly detail: string }[];
   /** Number of inconclusive seeds, by reason. */
   readonly discounted: Readonly<Record<string, number>>;
@@ -72,8 +74,8 @@ export class Summary {
   totals(): Totals {
     const never = [...this.sometimes].filter(([, count]) => count === 0).map(([what]) => what);
     const { counted } = this.sums;
-    const outcome =
-      this.violations.length > 0 ? 'broken' : counted === 0 || never.length > 0 ? 'nothing-proven' : 'held';
+    const isInconclusive = counted === 0 || never.length > 0 || this.unchecked > 0;
+    const outcome = this.violations.length > 0 ? 'broken' : isInconclusive ? 'nothing-proven' : 'held';
     return {
       outcome,
       ...this.sums,
@@ -114,16 +116,20 @@ export function summaryLines(totals: Totals, durationMs?: number): string[] {
   const lines = rows.map(([name, value]) => `${name.padEnd(13)} ${value}`);
   if (violations.length > 0) return lines;
 
-  if (totals.unchecked !== undefined) lines.push(uncheckedWarning(totals.unchecked));
+  if (totals.skipped !== undefined) {
+    lines.push(
+      `Inconclusive: the batch was aborted after ${number(seeds)} of ${number(seeds + totals.skipped)} seeds.`,
+    );
+  }
+  if (totals.unchecked !== undefined) {
+    lines.push(
+      'Inconclusive: no answer was checked. Add an invariant, or a judge such as `(history) => linearizable(history, register)`. ' +
+        "To test only for crashes and recovery, use the judge `() => ({ verdict: 'ok' })`.",
+    );
+  }
   if (counted === 0) lines.push('Inconclusive: every seed was discarded, for the reasons above.');
   for (const what of never) lines.push(`Inconclusive: the coverage assertion "${what}" was never hit.`);
   return lines;
-}
-
-/** The warning for seeds whose answers nothing has examined. */
-export function uncheckedWarning(seeds: number): string {
-  const where = `${number(seeds)} ${seeds === 1 ? 'seed' : 'seeds'}`;
-  return `Warning: no answer was checked in ${where}. Add a judge, such as \`(history) => linearizable(history, register)\`, or an invariant.`;
 }
 
 function worst(violations: Totals['violations']): string {

@@ -6,7 +6,6 @@ import { outOfRange } from '@dsys/codec';
 import { below, between, chance, pick, type Random, seededRandom, shuffle, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { Range, Tolerated } from '../faults/profile.js';
-import { warn } from '../warn.js';
 import { checkCore, checkPlan, type LivenessSettings } from './options.js';
 import type { CoreChoice, LastingFault, LivenessHooks, LivenessPlan } from './types.js';
 
@@ -22,9 +21,6 @@ export interface PlanInputs {
 
 const MAX_DRAWS = 1_000;
 const IDLE_SHARE = 0.25;
-
-/** A batch simulates one system many times, and should print its warning once. */
-const warnedSystems = /* @__PURE__ */ new WeakSet<PlannedSystem>();
 
 /** Returns the system's own choice of a core. It depends only on the seed, so a replay gets the same one. */
 export function coreChosenBy(system: PlannedSystem, seed: number): CoreChoice | undefined {
@@ -42,7 +38,7 @@ export function planOf(system: PlannedSystem, inputs: PlanInputs): LivenessPlan 
     return settings.plan;
   }
 
-  warnIfNoMinority(system, settings);
+  requireMinority(system, settings);
 
   const random = split(seededRandom(seed), 'liveness');
   const choice = coreChosenBy(system, seed) ?? randomCore(random, system.nodes, settings.maxOutside);
@@ -55,14 +51,14 @@ export function planOf(system: PlannedSystem, inputs: PlanInputs): LivenessPlan 
   );
 }
 
-function warnIfNoMinority(system: PlannedSystem, { maxOutside }: LivenessSettings): void {
+/** Without a node outside the core, a run would pass although it tested no lasting fault. */
+function requireMinority(system: PlannedSystem, { maxOutside }: LivenessSettings): void {
   const hasDefaultCore = system.chooseCore === undefined && maxOutside === undefined;
-  if (!hasDefaultCore || system.nodes.length > 2 || warnedSystems.has(system)) return;
+  if (!hasDefaultCore || system.nodes.length > 2) return;
 
-  warnedSystems.add(system);
-  warn(
+  throw new RangeError(
     `liveness: no node can be outside the core, because a majority needs all nodes (${system.nodes.join(', ')}). No ` +
-      'lasting fault is tested. Add nodes, or set liveness.maxOutside to the number that may fail, or to 0 to test only slow disks.',
+      'lasting fault would be tested. Add nodes, or set liveness.maxOutside to the number that may fail, or to 0 to test only slow disks',
   );
 }
 

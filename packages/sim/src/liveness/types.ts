@@ -12,7 +12,7 @@ import type { Range } from '../faults/profile.js';
 export interface LivenessOptions {
   /**
    * Maximum number of nodes outside the core. It does not apply to a system with `chooseCore`. One or two nodes
-   * have no minority, so such a system gets a warning unless you set this option.
+   * have no minority, so such a system must set this option.
    *
    * @defaultValue the largest minority
    */

@@ -114,7 +114,10 @@ export interface ServiceWorkload<S, Op> {
   acceptsClients?(id: NodeId): boolean;
   /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
-  /** Executes the operation on one node's service. A rejection is recorded as `info`, even if it is a failed assertion. */
+  /**
+   * Executes the operation on one node's service. A failed assertion, such as one of `expect`, fails the run. Any other
+   * rejection is recorded as `info`.
+   */
   ask(service: S, op: Op): ServiceOutcome | Promise<ServiceOutcome>;
 }
 

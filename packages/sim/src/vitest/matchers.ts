@@ -1,20 +1,22 @@
 import type { Violation } from '@dsys/core';
 import type {} from 'vitest';
 import { toTestSource } from '../batch/ready-test.js';
+import { isUnchecked } from '../batch/seed-report.js';
 import type { SeedFailure, SeedsResult } from '../batch/simulate-seeds.js';
-import { summaryLines, uncheckedWarning } from '../batch/summary.js';
+import { summaryLines } from '../batch/summary.js';
+import { UnansweredCalls } from '../checking/mistakes.js';
 import { describeInvariant, STALLED } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
-import { warn } from '../warn.js';
 
 /** The matcher that {@link simMatchers} adds to `expect`. */
 export interface SimMatchers<R> {
   /**
-   * For a batch, asserts that no invariant was violated, at least one seed was conclusive, and every coverage assertion
-   * was hit. The failure message contains the seed, the call that reproduces it, and a regression test. If
-   * there is neither a judge nor an invariant, it prints a warning that no answer was checked.
+   * For a batch, asserts that all seeds ran, no invariant was violated, at least one seed was conclusive, and every
+   * coverage assertion was hit. The failure message contains the seed, the call that reproduces it, and a regression test.
    *
    * For a single result, asserts that no invariant was violated and the recovery phase completed.
+   *
+   * Both fail if a history was recorded, but neither a judge nor an invariant checked it.
    */
   toPassSimulation(): R;
 }
@@ -49,8 +51,6 @@ const violated = (seed: number, { invariant, detail }: Violation): string =>
   `Seed ${seed} violates the invariant "${describeInvariant(invariant)}"\n  ${detail}`;
 
 function batchHolds({ totals, failure }: SeedsResult): MatcherResult {
-  // Vitest shows no message for an assertion that passes.
-  if (totals.outcome === 'held' && totals.unchecked !== undefined) warn(uncheckedWarning(totals.unchecked));
   if (failure === null) return { pass: totals.outcome === 'held', message: () => summaryLines(totals).join('\n') };
 
   const { seed, violation, again } = failure;
@@ -88,14 +88,25 @@ function regressionTestLines({ again, run, whole, options }: SeedFailure): strin
   return whole === null ? [`${shrinking}, as a test:`, '', source] : [`${shrinking}.`, ''];
 }
 
-function simulationHolds({ seed, violation, end }: SimulationResult): MatcherResult {
-  const found =
-    violation !== null
-      ? `${violated(seed, violation)}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`
-      : end === 'events'
-        ? `Seed ${seed} reached maxEvents before the recovery phase ended.`
-        : `Seed ${seed} violates no invariant.`;
-  return { pass: violation === null && end === 'peace', message: () => found };
+function simulationHolds(result: SimulationResult): MatcherResult {
+  const problem = problemOf(result);
+  return { pass: problem === null, message: () => problem ?? `Seed ${result.seed} violates no invariant.` };
+}
+
+function problemOf(result: SimulationResult): string | null {
+  const { seed, violation, end, history } = result;
+  if (violation !== null) {
+    return `${violated(seed, violation)}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`;
+  }
+  if (end !== 'peace') return `Seed ${seed} reached maxEvents before the recovery phase ended.`;
+  if (isUnchecked(result)) {
+    return `In seed ${seed}, no answer was checked. Add an invariant, or run a batch with { from: ${seed}, seeds: 1, judge }.`;
+  }
+
+  const unanswered = new UnansweredCalls();
+  unanswered.add(history);
+  const problem = unanswered.problem();
+  return problem === null ? null : `In seed ${seed}, ${problem}.`;
 }
 
 const isBatch = (value: unknown): value is SeedsResult =>
