@@ -45,7 +45,7 @@ export class Copy {
       case 'set':
         return hasElements([...(object as Set<unknown>)], items);
       case 'bytes':
-        return hasElements(bytesOf(object), this.bytes!);
+        return hasBytes(bytesOf(object), this.bytes!);
     }
   }
 
@@ -131,9 +131,16 @@ function hasFields(object: Record<string, unknown>, items: readonly unknown[]): 
   return i === keyCount;
 }
 
-function hasElements(array: ArrayLike<unknown>, items: ArrayLike<unknown>): boolean {
+function hasElements(array: readonly unknown[], items: readonly unknown[]): boolean {
   if (array.length !== items.length) return false;
   for (let i = 0; i < array.length; i++) if (!Object.is(array[i], items[i])) return false;
+  return true;
+}
+
+/** Separate from `hasElements`, because a loop that meets both kinds of array is slower for each. */
+function hasBytes(bytes: Uint8Array, expected: Uint8Array): boolean {
+  if (bytes.length !== expected.length) return false;
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] !== expected[i]) return false;
   return true;
 }
 

@@ -278,18 +278,21 @@ function checkShape(event: unknown, refuse: (why: string) => HistoryError): asse
     throw refuse('"time" must be a number');
   }
 
-  const misnamed = 'value' in event ? undefined : misnamedValueOf(event as HistoryEvent);
+  const misnamed = 'value' in event ? undefined : misnamedValueOf(event);
   if (misnamed !== undefined) {
     throw refuse(`"${misnamed}" would be ignored. Rename it to "value", or add "value": null if the event has none`);
   }
 }
 
-/** Other names for `value`. If they were ignored, all writes and reads would have `null`, and any history would be legal. */
-const ARGUMENT_NAMES: readonly string[] = ['input', 'arg', 'args', 'argument', 'val'];
-const RESULT_NAMES: readonly string[] = ['output', 'result', 'val'];
-
-function misnamedValueOf(event: HistoryEvent): string | undefined {
-  const isSet = (name: string): boolean => (Reflect.get(event, name) ?? null) !== null;
-  if (event.type === 'invoke') return ARGUMENT_NAMES.find(isSet);
-  return event.type === 'ok' ? RESULT_NAMES.find(isSet) : undefined;
+/** Finds another name for `value`. If it were ignored, all writes and reads would have `null`, and any history would be legal. */
+function misnamedValueOf(event: object): string | undefined {
+  const { type, input, arg, args, argument, output, result, val } = event as Record<string, unknown>;
+  const isSet = ([, value]: [string, unknown]): boolean => value !== undefined && value !== null;
+  if (type === 'invoke' && (input ?? arg ?? args ?? argument ?? val) !== undefined) {
+    return Object.entries({ input, arg, args, argument, val }).find(isSet)?.[0];
+  }
+  if (type === 'ok' && (output ?? result ?? val) !== undefined) {
+    return Object.entries({ output, result, val }).find(isSet)?.[0];
+  }
+  return undefined;
 }
