@@ -42,22 +42,25 @@ export function refuseInsideCommand(): void {
   throw running.refusal;
 }
 
-export function runAsCommand<T>(facts: CallFacts, command: () => T): T {
+export function runAsCommand<T>(facts: CallFacts, command: (state: unknown) => T, state?: unknown): T {
   const outer = running;
   const current: RunningCommand = { facts, generator: null, refusal: null };
-  const [outerDate, outerRandom, outerConstructor] = [Date, Math.random, Date.prototype.constructor];
+  const outerDate = Date;
+  const outerRandom = Math.random;
+  const { prototype } = outerDate;
+  const outerConstructor = prototype.constructor;
   const date = replicatedDateOf(outerDate);
 
   Math.random = replicatedRandom;
   globalThis.Date = date;
-  date.prototype.constructor = date; // So that `value.constructor === Date` stays true.
+  prototype.constructor = date; // So that `value.constructor === Date` stays true.
   running = current;
   try {
-    const result = command();
+    const result = command(state);
     if (current.refusal !== null) throw current.refusal;
     return result;
   } finally {
-    date.prototype.constructor = outerConstructor;
+    prototype.constructor = outerConstructor;
     globalThis.Date = outerDate;
     Math.random = outerRandom;
     running = outer;
@@ -74,8 +77,11 @@ function replicatedRandom(): number {
 
 /** Fake timers replace `Date`, so the current one is wrapped. */
 function replicatedDateOf(real: DateConstructor): DateConstructor {
-  if (dates?.real === real || dates?.replicated === real) return dates.replicated;
+  if (dates?.real !== real && dates?.replicated !== real) dates = { real, replicated: withReplicatedTime(real) };
+  return dates.replicated;
+}
 
+function withReplicatedTime(real: DateConstructor): DateConstructor {
   const now = (): number => running?.facts.now ?? real.now();
   const replicated = new Proxy(real, {
     get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),
@@ -83,6 +89,5 @@ function replicatedDateOf(real: DateConstructor): DateConstructor {
     construct: (target, args, subclass) =>
       Reflect.construct(target, args.length === 0 ? [now()] : args, subclass === replicated ? target : subclass),
   }) as DateConstructor;
-  dates = { real, replicated };
   return replicated;
 }

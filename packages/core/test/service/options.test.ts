@@ -10,7 +10,7 @@ test('the default log escapes control characters', () => {
   const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   onTestFinished(() => error.mockRestore());
   commonSettingsOf({ name: 'shop', id: 'n1', members: { n1: 'a.example:7000' } }).log('warn', 'a\n\x1b[2J\x9b', {});
-  expect(error.mock.calls).toEqual([['dsys warn: a\\u000a\\u001b[2J\\u009b {}']]);
+  expect(error.mock.calls).toEqual([['dsys warn: a\\u000a\\u001b[2J\\u009b {"cluster":"shop"}']]);
 });
 
 test('the default log prints only warnings and errors', () => {
@@ -18,5 +18,5 @@ test('the default log prints only warnings and errors', () => {
   onTestFinished(() => error.mockRestore());
   const { log } = commonSettingsOf({ name: 'shop', id: 'n1', members: { n1: 'a.example:7000' } });
   for (const level of ['debug', 'info', 'warn', 'error'] as const) log(level, 'a', {});
-  expect(error.mock.calls).toEqual([['dsys warn: a {}'], ['dsys error: a {}']]);
+  expect(error.mock.calls).toEqual([['dsys warn: a {"cluster":"shop"}'], ['dsys error: a {"cluster":"shop"}']]);
 });

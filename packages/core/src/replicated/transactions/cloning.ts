@@ -6,20 +6,27 @@ type Clone = (value: unknown, options?: unknown) => unknown;
 
 const globals = globalThis as unknown as { structuredClone: Clone };
 
-/** Calls a function that has views of the state. */
-export function withCloning<T>(format: ValueFormat, run: () => T): T {
+/** The latest replacement. It is reused, because creating one for each command would slow down small ones. */
+let latest: { readonly format: ValueFormat; readonly native: Clone; readonly clone: Clone } | null = null;
+
+/** Replaces the global function, and returns the previous one for {@link endCloning}. */
+export function beginCloning(format: ValueFormat): Clone {
   const native = globals.structuredClone;
-  globals.structuredClone = (value, options) => {
+  if (latest?.format !== format || latest.native !== native) latest = { format, native, clone: cloneOf(native, format) };
+  globals.structuredClone = latest.clone;
+  return native;
+}
+
+export function endCloning(native: Clone): void {
+  globals.structuredClone = native;
+}
+
+const cloneOf =
+  (native: Clone, format: ValueFormat): Clone =>
+  (value, options) => {
     try {
       return native(value, options);
     } catch {
       return native(copyValue(value, 'value', format), options);
     }
   };
-
-  try {
-    return run();
-  } finally {
-    globals.structuredClone = native;
-  }
-}
