@@ -23,8 +23,13 @@ export class Copy {
   constructor(object: object) {
     this.object = object;
     this.kind = kindOf(object);
-    this.items = this.kind === 'bytes' ? [] : itemsOf(object, this.kind);
-    this.bytes = this.kind === 'bytes' ? bytesOf(object).slice() : null;
+    if (this.kind === 'bytes') {
+      this.items = [];
+      this.bytes = bytesOf(object).slice();
+    } else {
+      this.items = itemsOf(object, this.kind);
+      this.bytes = null;
+    }
   }
 
   /** The number of keys, values or bytes. */

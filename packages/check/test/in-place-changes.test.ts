@@ -155,6 +155,14 @@ test('a state with a cycle can be checked if the model has stateText', () => {
   expect([linearizable(history, model).verdict, init.tags.size]).toEqual(['ok', 0]);
 });
 
+test('a change through a DataView is undone', () => {
+  const init = new DataView(new ArrayBuffer(1));
+  const step = (view) => view.setUint8(0, 1) ?? view;
+  const texts = [];
+  linearizable(ADD_X, { name: 'view', init, step, stateText: (view) => String(texts.push(view.getUint8(0))) });
+  expect([texts.at(-1), init.getUint8(0)]).toEqual([1, 0]);
+});
+
 test('an object in a Map keeps its identity when a step changes it', () => {
   const worker = { jobs: 0 };
   const step = (state, { output }) => (++state.get('w').jobs === output && state.get('w') === worker ? state : ILLEGAL);
