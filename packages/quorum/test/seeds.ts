@@ -28,6 +28,12 @@ export const SYSTEMS = [
 
 /** Systems that must fail: the system, its options, and the expected violation. */
 export const CONTROLS = [
+  [
+    'a duplicated increment is stored twice',
+    merging,
+    { ...mergingRun, tolerated: { ...mergingRun.tolerated, mixes: [{ repeatOneIn: 2 }] } },
+    'increments',
+  ],
   ['last-write-wins with clock skew loses an acknowledged write', newest.newest, RUN, 'is lost'],
   [
     'R + W > N without writing back: a newer value is followed by an older one (Q4)',
