@@ -72,7 +72,12 @@ function sort({ list }: State, call: number): void {
   list.sort(call % 2 === 0 ? (a, b) => a.cents - b.cents : (a, b) => a.id - b.id);
 }
 
-const workload = (kind: Workload['kind'], state: Workload['state'], run: Workload['run'], isDrafted = true): Workload => ({
+const workload = (
+  kind: Workload['kind'],
+  state: Workload['state'],
+  run: Workload['run'],
+  isDrafted = true,
+): Workload => ({
   kind,
   state,
   run,
@@ -80,20 +85,41 @@ const workload = (kind: Workload['kind'], state: Workload['state'], run: Workloa
 });
 
 export const WORKLOADS: Readonly<Record<string, Workload>> = {
-  'increment a counter': workload('small', () => ({ count: 0 }), (state) => ++state.count),
+  'increment a counter': workload(
+    'small',
+    () => ({ count: 0 }),
+    (state) => ++state.count,
+  ),
   'transfer among 100,000': workload('small', withAccounts(100_000), transfer),
   'insert a record': workload('small', withList(0), insert),
-  'delete and set among 100,000': workload('small', withAccounts(100_000), ({ accounts }, call) => moveToEnd(accounts, (call * 7_919) % accounts.size)),
+  'delete and set among 100,000': workload('small', withAccounts(100_000), ({ accounts }, call) =>
+    moveToEnd(accounts, (call * 7_919) % accounts.size),
+  ),
   'move the oldest key 10,000 times': workload('large', withAccounts(100_000), rotate),
   'shift and push, 100,000': workload('large', withList(100_000), ({ list }) => list.push(list.shift()!)),
   'splice, 100,000': workload('large', withList(100_000), ({ list }) => list.push(...list.splice(50_000, 1))),
   'sort 100,000': workload('large', withList(100_000), sort),
   'scan 10,000': workload('large', withAccounts(10_000), total),
   'scan 1,000,000': workload('large', withAccounts(1_000_000), total),
-  'scan 1,000,000 with original()': workload('large', withAccounts(1_000_000), (state, _, original) => total(original(state)), false),
-  'change one byte of 1 MB': workload('large', () => ({ bytes: new Uint8Array(2 ** 20) }), ({ bytes }, call) => bytes[call % 999]!++, false),
+  'scan 1,000,000 with original()': workload(
+    'large',
+    withAccounts(1_000_000),
+    (state, _, original) => total(original(state)),
+    false,
+  ),
+  'change one byte of 1 MB': workload(
+    'large',
+    () => ({ bytes: new Uint8Array(2 ** 20) }),
+    ({ bytes }, call) => bytes[call % 999]!++,
+    false,
+  ),
   'query: scan 10,000': workload('query', withAccounts(10_000), total, false),
   'query: return 900 records': workload('query', withList(900), ({ list }) => list, false),
-  'query: filter 900 records': workload('query', withList(900), ({ list }) => list.filter(({ id }) => id % 10 === 0), false),
+  'query: filter 900 records': workload(
+    'query',
+    withList(900),
+    ({ list }) => list.filter(({ id }) => id % 10 === 0),
+    false,
+  ),
   'replay 200,000 transfers': workload('replay', withAccounts(1_000), transfer),
 };

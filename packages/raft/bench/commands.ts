@@ -38,13 +38,15 @@ async function timesOf(title: string, variants: readonly (readonly string[])[]):
   const children = variants.map((variant) => fork(program, [title, ...variant], { execArgv, env }));
   try {
     await Promise.all(children.map(answerOf));
-    const sides = children.map((child): Side<{ readonly us: number }> => ({
-      pids: [],
-      async run() {
-        child.send('round');
-        return { us: await answerOf(child) };
-      },
-    }));
+    const sides = children.map(
+      (child): Side<{ readonly us: number }> => ({
+        pids: [],
+        async run() {
+          child.send('round');
+          return { us: await answerOf(child) };
+        },
+      }),
+    );
     return (await alternate(sides, { rounds })).map((results) => results.map(({ us }) => us));
   } finally {
     for (const child of children) child.kill();

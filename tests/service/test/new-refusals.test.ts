@@ -43,7 +43,11 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     ['a later state check confirms the outcome', { checkIntervalMs: 200 }],
     ['the entry is a transaction', { maxFormatLevel: 7 }],
   ])('a replay starts if %s', async (_, options) => {
-    const { cluster, run, advance, member } = await virtualCluster(testCluster, { ...UNCHECKED, ...MISSPELT, ...options });
+    const { cluster, run, advance, member } = await virtualCluster(testCluster, {
+      ...UNCHECKED,
+      ...MISSPELT,
+      ...options,
+    });
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
     await advance(2_000);
     await run(cluster.restart('n1'));

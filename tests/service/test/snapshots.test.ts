@@ -21,10 +21,10 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   });
 
   test('if the state cannot be serialized, snapshot() rejects with the path, and close() warns', async () => {
-    const { run, member, logs } = await virtualCluster(
-      testCluster,
-      { ...withAdd((state) => state.things.push(/a/)), maxFormatLevel: 6 },
-    );
+    const { run, member, logs } = await virtualCluster(testCluster, {
+      ...withAdd((state) => state.things.push(/a/)),
+      maxFormatLevel: 6,
+    });
     await run(member('n1').call.add(1));
     await expect(run(member('n1').snapshot())).rejects.toThrow('could not be written. state.things[0]');
     await run(member('n1').close());

@@ -13,12 +13,18 @@ function timed() {
   return { clock, ...virtualTime(clock, []) };
 }
 
-async function strictCluster<C extends Commands<State>, Q extends Queries<State>>(commands: C, queries: Q, options = {}) {
+async function strictCluster<C extends Commands<State>, Q extends Queries<State>>(
+  commands: C,
+  queries: Q,
+  options = {},
+) {
   const { clock, run } = timed();
   const state: State = { items: [2, 1] };
   const warnings: string[] = [];
   const log = (level: string, message: string) => level === 'warn' && warnings.push(message);
-  const cluster = await run(raft.testCluster({ strict: true, members: ['n1'], clock, log, state, commands, queries, ...options }));
+  const cluster = await run(
+    raft.testCluster({ strict: true, members: ['n1'], clock, log, state, commands, queries, ...options }),
+  );
   return { run, warnings, db: cluster.member('n1'), close: () => run(cluster.close()) };
 }
 

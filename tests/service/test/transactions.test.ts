@@ -122,7 +122,8 @@ describe('on shards', () => {
   ])('a %s fails the command, on one key and on several', async (kind, message) => {
     const { run, db, balances } = await shardedBank({}, 'Raft', definition);
     client = db;
-    for (const keys of [['ada'], ['ada', 'bob']]) await expect(run(db.at(...keys).store(kind))).rejects.toThrow(message);
+    for (const keys of [['ada'], ['ada', 'bob']])
+      await expect(run(db.at(...keys).store(kind))).rejects.toThrow(message);
     expect(await balances()).toEqual([100, 0]);
   });
 

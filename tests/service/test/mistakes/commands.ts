@@ -15,7 +15,9 @@ export const COMMAND_ROWS = [
     await bench.refused(bench.start(withCommands({ add: async () => 1 })), /synchronous function; do any I\/O before/);
   }),
   row('a command reads the clock and draws a random number', 'works', async (bench) => {
-    const db = await bench.start(withCommands({ stamp: ({ items }: Untyped) => items.push(new Date(), Math.random()) }));
+    const db = await bench.start(
+      withCommands({ stamp: ({ items }: Untyped) => items.push(new Date(), Math.random()) }),
+    );
     await db.call.stamp();
     await bench.cluster.member('n3').checkState();
   }),
@@ -73,7 +75,9 @@ export const COMMAND_ROWS = [
     expect(await db.call.join()).toBe(3);
   }),
   row('a command stores an instance of a class', 'refused', async (bench) => {
-    const db = await bench.start(withCommands({ keep: ({ items }: Untyped) => items.push(new URL('https://example.com')) }));
+    const db = await bench.start(
+      withCommands({ keep: ({ items }: Untyped) => items.push(new URL('https://example.com')) }),
+    );
     await bench.refused(db.call.keep(), /items\[0\] cannot be stored.*instance of URL.*Use JSON values/);
   }),
   row('a command uses an array as a dictionary', 'refused', async (bench) => {
