@@ -8,10 +8,10 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { connect } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { dsys } from '../../apps/cli/test/dsys.js';
 import { sendConfirmations } from '../services/tickets/outbox.js';
 import { type Order, tickets } from '../services/tickets/tickets.js';
 import { ended, type Running, run, start } from './example.js';
+import { dsys } from './sqlite-cluster.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const HOLDS = 1_000;
@@ -86,7 +86,7 @@ async function deploy(receiverUrl: string) {
   }
 
   async function operate(command: string) {
-    expect(await dsys(`raft ${command}`)).toMatchObject({ code: 0 });
+    await dsys('raft', ...command.split(' '));
   }
 
   async function isLeader(id: string) {

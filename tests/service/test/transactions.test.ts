@@ -85,7 +85,7 @@ describe.each(Object.keys(PROTOCOLS))('on %s', (protocol) => {
 });
 
 function stamp(this: { now: number }) {
-  return [Date.now(), new Date().getTime()].map((time) => time - this.now);
+  return [Date.now(), Date.parse(new Date().toISOString())].map((time) => time - this.now);
 }
 
 test.each(['Raft', 'Multi-Paxos'])('on %s, Date reads this.now', async (protocol) => {
@@ -99,7 +99,7 @@ test('on PBFT, a command that reads the clock fails', async () => {
 });
 
 describe('on shards', () => {
-  let client;
+  let client = null;
   const definition = defineSharded({
     ...bank,
     commands: {

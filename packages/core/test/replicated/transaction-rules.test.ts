@@ -297,7 +297,7 @@ describe('a command', () => {
     const seen = call(runner, ({ since }) => [
       [
         Date.now(),
-        new Date().getTime(),
+        new Date().setUTCMilliseconds(0),
         Date() === String(new Date(FACTS.now)),
         new (class extends Date {})().getTime(),
       ],

@@ -12,8 +12,9 @@ let latest: { readonly format: ValueFormat; readonly native: Clone; readonly clo
 /** Replaces the global function, and returns the previous one for {@link endCloning}. */
 export function beginCloning(format: ValueFormat): Clone {
   const native = globals.structuredClone;
-  if (latest?.format !== format || latest.native !== native)
+  if (latest?.format !== format || latest.native !== native) {
     latest = { format, native, clone: cloneOf(native, format) };
+  }
   globals.structuredClone = latest.clone;
   return native;
 }

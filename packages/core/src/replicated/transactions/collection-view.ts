@@ -117,8 +117,9 @@ const onCopy = (prototype: object, name: string) =>
   function (this: View, ...args: unknown[]): unknown {
     const copy = copyOf(this);
     const result: unknown = Reflect.get(prototype, name).apply(copy, args);
-    if (copy.size !== this.size)
+    if (copy.size !== this.size) {
       throw new TypeError(`${name}() cannot change the state. Use set(), add() or delete().`);
+    }
     return result;
   };
 

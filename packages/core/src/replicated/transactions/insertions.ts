@@ -70,7 +70,7 @@ function emptyCopyOf(object: object, kind: PlainKind): object {
     case 'Set':
       return new Set();
     case 'Date':
-      return new Date(0);
+      return new Date(Number(object));
     case 'Uint8Array':
       return new Uint8Array((object as Uint8Array).length);
   }

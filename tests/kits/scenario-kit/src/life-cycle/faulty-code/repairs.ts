@@ -121,8 +121,9 @@ export class Repairs<State> {
 
   /** Call it when a member logs its exclusion. */
   onExcluded(id: string, reason: string): void {
-    if (this.faultOn(id) === '' && this.hasSupport() && reason.includes('keeps its state'))
+    if (this.faultOn(id) === '' && this.hasSupport() && reason.includes('keeps its state')) {
       this.checks.covered(REPAIR_CASES.disputed);
+    }
   }
 
   /** Does what the CLI does, in the process of the member `via`. The operator mostly knows which state is correct. */
