@@ -32,6 +32,7 @@ export const MEMBER: OptionTable<QuorumMember> = {
   id: SUPPLIED,
   zone: ['east', 'west'],
   weight: [2, 3],
+  allowWhitespace: [true],
   address: REAL_IO,
   url: REAL_IO,
 };
