@@ -30,6 +30,11 @@ export const CHANGED_PROTOTYPE: Loss = {
 
 export const FROZEN: Loss = { problem: 'it was frozen or sealed', remedy: 'Freeze a copy instead.' };
 
+export const NATIVE_WRITE: Loss = {
+  problem: 'it was changed through a method of its prototype',
+  remedy: 'Call the method on the collection itself, as in map.set(key, value).',
+};
+
 const HOLE: Loss = {
   problem: 'it is an array with a hole',
   remedy: 'Remove items with splice(), and use a Map if the indexes have gaps.',

@@ -69,6 +69,12 @@ const LOSSES: [title: string, command: (state) => unknown, path: string, because
     'state.x',
     `it is an array with the property "index". ${ARRAY_REMEDY}`,
   ],
+  [
+    'a write with the method of the prototype',
+    (s) => void Map.prototype.set.call(s.users, 'bob', 1),
+    'state.users',
+    'it was changed through a method of its prototype. Call the method on the collection itself, as in map.set(key, value).',
+  ],
   ['a deleted item', (s) => delete s.list[0], 'state.list', HOLE],
   ['an index after the end', (s) => (s.list[1e9] = 1), 'state.list', HOLE],
   ['a larger length', (s) => (s.list.length = 3), 'state.list', HOLE],
@@ -101,6 +107,7 @@ const LOSSES: [title: string, command: (state) => unknown, path: string, because
   ],
   ['a read-only property', (s) => Object.defineProperty(s, 'x', { value: 1 }), 'state', `its property "x" ${SPECIAL}`],
   ['a prototype', (s) => Reflect.set(s.list[0], '__proto__', {}), 'state.list[0]', PROTOTYPE],
+  ['a prototype of a new object', (s) => Reflect.set((s.x = {}), '__proto__', { a: 1 }), 'state.x', PROTOTYPE],
   ['a prototype of an array', (s) => Reflect.set(s.list, '__proto__', {}), 'state.list', PROTOTYPE],
   [
     'a frozen stored object',

@@ -6,16 +6,26 @@
  * container at first, and is filled at the commit. That stops at views, so it costs the size of the new part.
  */
 import { isObject } from '../../values/cbor/format.js';
-import { type Loss, lossIn, unsupportedValue } from '../../values/losses.js';
+import { CHANGED_PROTOTYPE, type Loss, lossIn, unsupportedValue } from '../../values/losses.js';
 import { type RegisteredTypes, typeOf } from '../../values/value-format.js';
 import { draftOf, type PlainKind, plainKindOf, type Scope, setField } from './draft.js';
+import { SmallMap } from './small-map.js';
 
 /** The parts of the state that a snapshot would lose, as they are stored. */
 export type Losses = Map<unknown, Loss>;
 
+interface Insertion {
+  readonly value: unknown;
+  readonly stored: unknown;
+  readonly kind: PlainKind | null;
+  readonly next: Insertion | null;
+}
+
 export class Insertions {
   /** What the state holds for each inserted value. */
-  private readonly stored = new Map<unknown, unknown>();
+  private readonly stored = new SmallMap();
+  /** The values whose copies are still empty. */
+  private unfilled: Insertion | null = null;
   private readonly keepsObjects: boolean;
 
   /** @param keepsObjects - Whether the objects may be parts of the state already. A copy would then end their sharing. */
@@ -34,19 +44,24 @@ export class Insertions {
     const isKept = kind === null || (this.keepsObjects && Object.isExtensible(value) && draftOf(value) === undefined);
     const stored = isKept ? value : emptyCopyOf(value as object, kind);
     this.stored.set(value, stored);
+    this.unfilled = { value, stored, kind, next: this.unfilled };
     return stored;
   }
 
   /** Fills the copies, and returns the losses or null. `scope.store` adds the children, which this loop then visits. */
   fill(scope: Scope, types: RegisteredTypes): Losses | null {
     let losses: Losses | null = null;
-    for (const [value, stored] of this.stored) {
-      const kind = isObject(value) ? plainKindOf(value) : null;
-      const loss = kind === null ? lossOfOther(value, types) : lossIn(value as object, kind);
+    while (this.unfilled !== null) {
+      const { value, stored, kind, next } = this.unfilled;
+      this.unfilled = next;
+
+      // The function may have changed the prototype since it inserted the object.
+      const isPlain = kind !== null && plainKindOf(value as object) === kind;
+      const loss = isPlain ? lossIn(value as object, kind) : lossOfOther(value, kind, types);
       if (loss !== null) {
         losses ??= new Map();
         losses.set(stored, loss);
-      } else if (kind !== null) {
+      } else if (isPlain) {
         fillCopy(stored as object, value as object, kind, scope);
       }
     }
@@ -54,8 +69,10 @@ export class Insertions {
   }
 }
 
-const lossOfOther = (value: unknown, types: RegisteredTypes): Loss | null =>
-  isObject(value) && typeOf(types, value) !== undefined ? null : unsupportedValue(value);
+function lossOfOther(value: unknown, insertedKind: PlainKind | null, types: RegisteredTypes): Loss | null {
+  if (insertedKind !== null) return CHANGED_PROTOTYPE;
+  return isObject(value) && typeOf(types, value) !== undefined ? null : unsupportedValue(value);
+}
 
 function emptyCopyOf(object: object, kind: PlainKind): object {
   switch (kind) {
