@@ -33,6 +33,7 @@ test('a state of half the heap causes a warning, and is still checked, snapshott
   const first = await run(`${start}
     const warnsOfHeap = async () => { gc(); await sleep(50); return db.health().warnings.some(({ code }) => code === 'heap-low'); };
     console.log(await warnsOfHeap());
+    for (let size = 10_000; size < 250_000; size += 10_000) await db.call.grow(size);
     await checkAfter(db, await db.call.grow(250_000));
     await db.snapshot();
     console.log(await warnsOfHeap());

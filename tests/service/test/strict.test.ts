@@ -84,6 +84,17 @@ describe('a strict test cluster', () => {
     await expect(close()).rejects.toThrow('"sorted"');
   });
 
+  test('names original() if a command compares its result by identity', async () => {
+    const remove = (state: State) => {
+      const [first] = original(state.items);
+      state.items = state.items.filter((item) => item !== first);
+    };
+    const { run, db, close } = await strictCluster({ remove, fill: ({ items }) => items.unshift({}) }, {});
+    await run(db.call.fill());
+    await expect(run(db.call.remove())).rejects.toThrow(/differs in state.items.*original\(\).*IDs/);
+    await expect(close()).rejects.toThrow('"remove"');
+  });
+
   test('rejects a read callback that changes the state below format level 7', async () => {
     const { run, db, close } = await strictCluster({}, {}, { maxFormatLevel: 6 });
     await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');

@@ -149,6 +149,12 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
   ],
   ['empties a collection in place', 'state.accounts (emptied)', (s) => Object.assign(s, s.accounts.clear())],
   ['spreads a Map into an object', 'state.accounts (emptied)', (s) => ({ ...s, accounts: { ...s.accounts } })],
+  [
+    'misspells a collection that it renames',
+    'state.loans (emptied)',
+    (s) => ({ lendings: new Map(s.laons) }),
+    { stored: { loans: new Map([[1, { due: 5 }]]) }, before: { loans: new Map() }, after: { lendings: new Map() } },
+  ],
   ['empties a Set', 'state (emptied)', () => new Set(), { stored: new Set([1]) }],
   [
     'empties a dictionary',

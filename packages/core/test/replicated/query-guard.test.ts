@@ -21,7 +21,8 @@ describe('a query', () => {
 
   test.each([
     ['is trusted once its scans have opened 100,000 objects', 'query', 49_997, [true, true, false, false]],
-    ['stays in a transaction if each call opens few objects', 'query', 996, Array(110).fill(true)],
+    ['stays in a transaction if each call opens few objects', 'query', 9_996, Array(12).fill(true)],
+    ['stays in a transaction if its text has a write', '(s) => s.list.sort()', 50_000, [true, true, true]],
     ['stays in a transaction if it cannot be identified', null, 50_000, [true, true, true]],
   ])('%s', (_, query, objects, expected) => {
     const [guard, state] = [new QueryGuard(), { bytes: bytesFor(objects), record: {} }];
@@ -50,17 +51,17 @@ describe('a query', () => {
 describe('a trusted query', () => {
   const initial = () => {
     const list = records(3);
-    return { list, long: records(20_000), map: new Map(list.entries()), set: new Set(list), best: list[1] };
+    return { list, long: Array(170_000).fill(list[0]), map: new Map(list.entries()), set: new Set(list), best: list[1] };
   };
 
   test('reads the records themselves, so they are equal on every path', () => {
     const state = initial();
     const seen = trustedOn(
       state,
-      1_000,
+      10_000,
     )(({ list, long, map, set, best }) => [
       [list[1], map.get(1), [...map.values()][1], [...set][1], best].every((each) => each === state.best),
-      [[...long][5], long[5], long.find(({ n }) => n === 5)].every((each) => each === state.long[5]),
+      [[...long][5], long[5], long.find(({ n }) => n === 0)].every((each) => each === state.long[5]),
       [set.has(best), map.size, list.indexOf(best)],
     ]);
     expect(seen).toEqual([true, true, [true, 3, 1]]);
@@ -85,7 +86,7 @@ describe('a trusted query', () => {
   ])('works and changes nothing if it %s', (_, step) => {
     const runner = runnerOf(initial());
     const before = bytesOf(runner);
-    expect(trustedOn(runner.state, 1_000)(step)).toEqual(step(initial()));
+    expect(trustedOn(runner.state, 10_000)(step)).toEqual(step(initial()));
     expect(bytesOf(runner) === before).toBe(true);
   });
 

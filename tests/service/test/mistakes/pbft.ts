@@ -73,13 +73,10 @@ export const PBFT_ROWS = [
     await bench.cluster.restart('n4', COUNTER);
     expect(await passCheckpoint(db)).toBe(6);
   }),
-  row('a command stores an instance of a class', 'repaired', async (bench) => {
+  row('a command stores an instance of a class', 'refused', async (bench) => {
     const db = await bench.start(withCommands({ keep: ({ items }: Untyped) => items.push(/a/) }));
-    await db.call.keep();
-    await db.call.add(1);
-    await bench.reported('repaired', /Correct the command .* and restart all members/);
-    await bench.restartAll(withCommands({ keep: ({ items }: Untyped) => items.push('a') }));
-    expect(await passCheckpoint(db)).toBe(4);
+    await bench.refused(db.call.keep(), /items\[0\] cannot be stored.*Use JSON values/);
+    expect(await passCheckpoint(db)).toBe(3);
   }),
   row('an argument overflows the stack of every member', 'repaired', async (bench) => {
     const db = await bench.start(withCommands({ depth: (_: Untyped, n: number) => depthOf(n) }));

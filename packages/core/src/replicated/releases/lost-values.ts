@@ -20,6 +20,11 @@ export function lostValues(patterns: readonly Pattern[]): Loss[] {
     growthOf('data', values) < 0 &&
     values.some(({ before, after }) => before.data > 0 && after.data === 0);
 
+  // After `{ lendings: new Map(state.laons) }`, a new collection is empty, and the old one is gone.
+  const hasEmptySuccessor = values.some(
+    ({ path, before, after }) => before.data === 0 && after.containers > 0 && after.children === 0 && !path.includes(ITEMS),
+  );
+
   const kindOf = (pattern: Pattern): Loss['kind'] | null => {
     const { before, after } = pattern;
     const hasLostData = hasFewerData(pattern);
@@ -27,7 +32,8 @@ export function lostValues(patterns: readonly Pattern[]): Loss[] {
     if (after.undefined > before.undefined && (hasLostData || (hasMisspeltRename && before.data === 0))) {
       return 'undefined';
     }
-    return isEmptied(pattern) && !hasMoved(pattern) ? 'emptied' : null;
+    const hasLostRecords = isEmptied(pattern) || (hasEmptySuccessor && isDropped(pattern));
+    return hasLostRecords && !hasMoved(pattern) ? 'emptied' : null;
   };
 
   // The sums are by last step, which a record's fields keep when it moves.
@@ -58,6 +64,10 @@ function isEmptied({ before, after, next }: Pattern): boolean {
   if (before.children === 0 || after.children > 0) return false;
   return after.containers > 0 || (after.data === 0 && after.null > before.null && next?.has(ITEMS) === true);
 }
+
+/** Whether a collection with records is gone, other than as a field of records. */
+const isDropped = ({ path, before, after, next }: Pattern): boolean =>
+  before.children > 0 && after.data === 0 && next?.has(ITEMS) === true && !path.includes(ITEMS);
 
 const descendantsOf = ({ next }: Pattern): Pattern[] =>
   [...(next?.values() ?? [])].flatMap((child) => [child, ...descendantsOf(child)]);

@@ -5,7 +5,7 @@ import { draftOf } from './draft.js';
  * through a view that can undo its changes, which makes a scan about 20 times slower.
  *
  * **Only read the result, and do so before you change that part.** A change to it is not undone if the command fails. To
- * change a record that the scan has found, look it up in the state again.
+ * change or compare a record that the scan has found, look it up in the state again, because `===` finds the two unequal.
  *
  * @param part - The state, or a part of it. Any other value is returned as it is.
  * @throws TypeError if the command has already changed the state, because the result might not show that change.
@@ -26,10 +26,10 @@ import { draftOf } from './draft.js';
 export function original<T>(part: T): T {
   const draft = draftOf(part);
   if (draft === undefined) return part;
+
+  draft.scope.expose();
   if (draft.scope.isOpen && draft.scope.hasWritten) {
     throw new TypeError('original() was called after a change to the state. Call it before the first change.');
   }
-
-  draft.scope.expose();
   return draft.stored as T;
 }

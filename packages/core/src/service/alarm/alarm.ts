@@ -179,7 +179,7 @@ export class Alarm implements Task {
     }
 
     try {
-      this.latest = { state, commandIndex, timeMs: this.runner.withoutChanges(at, (view) => millisecondsOf(at(view))) };
+      this.latest = { state, commandIndex, timeMs: this.runner.withoutChanges(at, (view) => millisecondsOf(at(view)), 'alarm.at') };
     } catch (error) {
       throw error instanceof AlarmFailed ? error : new AlarmFailed(`alarm.at has thrown: ${messageOf(error)}`);
     }
@@ -187,7 +187,7 @@ export class Alarm implements Task {
   }
 
   private readsOf({ at }: AlarmHandlers): Reads {
-    return this.runner.withoutChanges(null, (view) => readsOf(view, at));
+    return this.runner.withoutChanges(null, (view) => readsOf(view, at), 'alarm.at');
   }
 
   private backOff(detail: string): void {
