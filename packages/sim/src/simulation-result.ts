@@ -43,6 +43,8 @@ export interface SimulationResult {
   readonly sometimes: Readonly<Record<string, number>>;
   /** `true` if the system has no invariant, so that nothing but a `judge` examines its answers. */
   readonly hasNoInvariant?: boolean;
+  /** `true` if an invariant's `only` lists `heard` or `answered`, so that it may require an operation to fail. */
+  readonly hasOutcomeInvariant?: boolean;
   /** The client history. Empty if `recordHistory` is false. */
   readonly history: readonly HistoryEvent[];
   /** All actions with their times. Empty unless `record` is set. */

@@ -56,6 +56,8 @@ export interface ScheduledWorld<N extends ScheduledNode> {
   readonly tampered: number;
   /** Whether no invariant runs in this world. @internal */
   readonly hasNoInvariant?: boolean;
+  /** Whether the filter of an invariant lists the event that completes an operation. @internal */
+  readonly hasOutcomeInvariant?: boolean;
   /** Set while the run is recorded. @internal */
   effects?: EffectsDigest | null;
   /** Starts every node. Call it once, after setting the watcher. */

@@ -4,7 +4,7 @@ import { toTestSource } from '../batch/ready-test.js';
 import { isUnchecked } from '../batch/seed-report.js';
 import type { SeedFailure, SeedsResult } from '../batch/simulate-seeds.js';
 import { summaryLines } from '../batch/summary.js';
-import { UnansweredCalls } from '../checking/mistakes.js';
+import { UncheckedCalls } from '../checking/mistakes.js';
 import { describeInvariant, STALLED } from '../checking/violation.js';
 import type { SimulationResult } from '../simulation-result.js';
 
@@ -94,7 +94,7 @@ function simulationHolds(result: SimulationResult): MatcherResult {
 }
 
 function problemOf(result: SimulationResult): string | null {
-  const { seed, violation, end, history } = result;
+  const { seed, violation, end } = result;
   if (violation !== null) {
     return `${violated(seed, violation)}\nTo shrink the run: shrink(system, simulate(system, { seed: ${seed}, record: true, … })).`;
   }
@@ -103,9 +103,9 @@ function problemOf(result: SimulationResult): string | null {
     return `In seed ${seed}, no answer was checked. Add an invariant, or run a batch with { from: ${seed}, seeds: 1, judge }.`;
   }
 
-  const unanswered = new UnansweredCalls();
-  unanswered.add(history);
-  const problem = unanswered.problem();
+  const uncheckedCalls = new UncheckedCalls();
+  uncheckedCalls.add(result);
+  const problem = uncheckedCalls.problem();
   return problem === null ? null : `In seed ${seed}, ${problem}.`;
 }
 
