@@ -161,11 +161,72 @@ test.each([
 });
 
 test.each([
-  ['a # N/A\nb #TODO!\n#N/A\n', ['a 1', 'b 1']],
+  ['a # N/A\nb #TODO!\n# N/A\n', ['a 1', 'b 1']],
   ['a 2 #N/A\nb=3 #N/A\n', ['a 2', 'b 3']],
   ['host,weight\na,2 #N/A\n', ['a 2']],
   ['host\tweight\track\na\t\t#N/A\nb\t2\t#REF!\n', ['a 1', 'b 2']],
 ])('in the list %j, a comment hides no weight', async (list, nodes) => {
+  expect(await read(list)).toEqual({ nodes, err: '' });
+});
+
+test.each([
+  ['id,weight\na,1\n#N/A,1\n#REF!,2\n', 3, 'id'],
+  ['id;weight\na;1\n#REF!;#REF!\n', 3, 'id'],
+  ['id\tweight\na\t1\n#N/A\t2\n', 3, 'id'],
+  ['id zone\na east\n#N/A west\n', 3, 'id'],
+  ['sep=|\nid|weight\na|1\n#N/A|2\n', 4, 'id'],
+  ['rack,host\nr1,a\n#N/A,b\n', 3, 'host'],
+  ['rack\tid\nr1\ta\n\t#N/A\n', 3, 'id'],
+  ['#NAME?\na\nb\n', 1, 'id'],
+  ['a 1\n#VALUE! 2\n', 2, 'id'],
+  ['a,b\n#N/A\n', 2, 'id'],
+  ['a,#N/A,b\n', 1, 'id'],
+  ['"id","weight"\n"#N/A","1"\n', 2, 'id'],
+  ['port,host\n80,#REF!\n', 2, 'host'],
+  ['host\tport\na\t80\nb\t#N/A\n', 3, 'port'],
+  ['id,zone\na,#N/A\n', 2, 'zone'],
+  ['id\tzone\na\teast\nb\t#N/A\n', 3, 'zone'],
+  ['a 1 east\nb 1 #N/A\n', 2, 'zone'],
+])(
+  "the list %j is refused, because a spreadsheet's error value in line %i hides the %s",
+  async (stdin, line, column) => {
+    const { code, err } = await dsys('ring nodes --nodes -', { stdin });
+    expect([code, err]).toEqual([3, expect.stringMatching(`stdin:${line}: the ${column} .* error value`)]);
+  },
+);
+
+test.each([
+  'id,weight\n# N/A,1\n#old,2\n#REFRESH!\na,1\n',
+  'id,weight\n#N/A rows were removed\na,1\n',
+  '#N/A means unknown\na\n',
+  '#REF!,\nid,weight\na,1\n',
+  'id,notes\na,#N/A\n',
+])('in the list %j, a comment or an unused cell hides no node', async (list) => {
+  expect(await read(list)).toEqual({ nodes: ['a 1'], err: '' });
+});
+
+test.each([
+  'id;weight\na;1.024\nb;2.048\nc;512\n',
+  'weight;id\n"1.024";a\n',
+  'b;2\na;1.024\n',
+  'id;weight\na;1.024\nb;0,5\nc;0.5\n',
+  'id\tweight\na\t1.024\nb\t512\n',
+  'b\t2\na\t1.024\n',
+  'sep=|\na|1.024\n',
+])('the list %j is refused, because a dot may separate thousands', async (stdin) => {
+  const { code, err } = await dsys('ring nodes --nodes -', { stdin });
+  expect([code, err]).toEqual([3, expect.stringMatching(/stdin:2: .* 1\.024 .* thousands\n.*1\.0240 .* 1024 /)]);
+});
+
+test.each([
+  ['id;weight\na;0.5\nb;1.25\n', ['a 0.5', 'b 1.25']],
+  ['id;weight\na;0.125\nb;1.125\n', ['a 0.125', 'b 1.125']],
+  ['id;weight\na;1.0240\nb;2.048\n', ['a 1.024', 'b 2.048']],
+  ['id;weight\na;1024\nb;1,5\n', ['a 1024', 'b 1.5']],
+  ['id;version\na;1.024\n', ['a 1']],
+  ['id,weight\na,1.024\n', ['a 1.024']],
+  ['a 1.024\nb=2.048\n', ['a 1.024', 'b 2.048']],
+])('in the list %j, no dot can separate thousands', async (list, nodes) => {
   expect(await read(list)).toEqual({ nodes, err: '' });
 });
 

@@ -3,6 +3,8 @@
  * names an unambiguous spelling for both meanings.
  */
 import { showText } from '../../shared/key.js';
+import type { Row } from './cells.js';
+import type { Table } from './columns.js';
 import type { Fail } from './listing.js';
 
 const TITLE_WORDS =
@@ -36,6 +38,31 @@ export function checkNotPort(where: string, [id = '', weight = '']: readonly str
   throw fail(
     `${where}: ${weight} may be the weight of "${showText(id)}", or its port`,
     'Add a header line that names the columns, such as host,port or id,weight, with the separator of the rows.',
+  );
+}
+
+const THOUSANDS = /^[1-9]\d{0,2}\.\d{3}$/;
+
+/** Whether a row may come from a spreadsheet in a locale with a decimal comma, where a dot separates thousands. */
+const mayBeLocalized = ({ hasDecimalComma, spacedText, hasExplicitWeight }: Row): boolean =>
+  !hasExplicitWeight && (hasDecimalComma === true || spacedText?.includes('\t') === true);
+
+/** Throws for a weight such as `1.024`, unless another weight, such as `0.5`, shows that the dot is the decimal mark. */
+export function checkNotThousands({ rows, head }: Table, fail: Fail): void {
+  const weights = rows
+    .filter(mayBeLocalized)
+    .map(({ where, cells }) => ({ where, text: cells[head.indexOf('weight')] ?? '' }));
+  const ambiguous = weights.find(({ text }) => THOUSANDS.test(text));
+  if (ambiguous === undefined) return;
+
+  const hasDecimalPoint = weights.some(({ text }) => /^\d*\.\d+$/.test(text) && !THOUSANDS.test(text));
+  const hasDecimalComma = weights.some(({ text }) => /^\d+,\d+$/.test(text));
+  if (hasDecimalPoint && !hasDecimalComma) return;
+
+  const { where, text } = ambiguous;
+  throw fail(
+    `${where}: the dot in the weight ${text} may be a decimal point, or separate thousands`,
+    `Write ${text}0 for the smaller number, or ${text.replace('.', '')} for the larger.`,
   );
 }
 

@@ -165,3 +165,15 @@ function checkAligned(head: Head, rows: readonly Row[], fail: Fail): void {
     );
   }
 }
+
+/** The rows of a list, including its header if it has one, and the names of their columns. */
+export interface Table {
+  readonly rows: readonly Row[];
+  readonly head: Head;
+}
+
+/** Returns the columns that describe a node. All others are ignored. */
+export function usedColumnsOf(head: Head): readonly Column[] {
+  const idColumn = idColumnOf(head);
+  return idColumn === 'host' ? ['host', 'port', 'weight', 'zone'] : [idColumn, 'weight', 'zone'];
+}

@@ -1,11 +1,12 @@
 /**
- * A spreadsheet's error values begin with `#`, like comments. As a comment, one in place of a weight would silently give
- * its node the weight 1.
+ * A spreadsheet's error values begin with `#`, like comments. As a comment, one would silently remove a node, or its
+ * port, weight or zone.
  */
+import { type Column, NO_HEAD, type Table, usedColumnsOf } from './columns.js';
 import type { Fail, WrittenLine } from './listing.js';
 
 /** The values that ERROR.TYPE numbers (https://support.google.com/docs/answer/3238305), and two of Excel's array formulas. */
-const ERROR_VALUE = /^#(?:N\/A|NAME\?|(?:NULL|DIV\/0|VALUE|REF|NUM|SPILL|CALC)!)(?=$|[\s,;])/;
+const ERROR_VALUE = /^#(?:N\/A|NAME\?|(?:NULL|DIV\/0|VALUE|REF|NUM|SPILL|CALC)!)(?=$|[\s,;|])/;
 
 export interface ErrorCell {
   readonly value: string;
@@ -22,17 +23,42 @@ export function errorCellOf({ text, comment = '' }: WrittenLine, separator: stri
   return cells.at(-1)!.trim() === '' ? { value, column: cells.length - 1 } : undefined;
 }
 
-/** If the weight is the first column, an error value would turn its whole row into a comment. */
-export function checkFirstColumn(lines: readonly WrittenLine[], header: WrittenLine | undefined, fail: Fail): void {
-  if (!/^"?weight"?[\s,;]/i.test(header?.text ?? '')) return;
-  for (const { where, text } of lines) {
-    const [value] = ERROR_VALUE.exec(text) ?? [];
-    if (value !== undefined) throw hiddenWeight(fail, where, value);
+/** Throws if an error value was taken for a comment, and so hid a row, or a cell that describes a node. */
+export function checkNoHiddenCells(lines: readonly WrittenLine[], { rows, head }: Table, fail: Fail): void {
+  const hasHeader = head !== NO_HEAD;
+  // Without a header, a list has zones only if some row shows one.
+  const hasZones = hasHeader || rows.some(({ cells }) => cells.length > head.indexOf('zone'));
+  const used = usedColumnsOf(head).filter((column) => column !== 'zone' || hasZones);
+  const check = (where: string, { value, column }: ErrorCell): void => {
+    const hidden = head.slice(column).find((name) => used.some((each) => each === name));
+    if (hidden !== undefined) throw errorValueIn(hidden, where, value, fail);
+  };
+
+  for (const { where, errorCell, hasExplicitWeight } of rows) {
+    if (errorCell !== undefined && !hasExplicitWeight) check(where, errorCell);
+  }
+
+  // A space and a word follow the value in a comment, and in a row only if a header has spaces between its columns.
+  const mayRowHaveWords = hasHeader && rows[0]!.spacedText !== undefined;
+  const start = hasHeader ? lines.findIndex(({ where }) => where === rows[0]!.where) : 0;
+  for (const { where, text, comment = '' } of lines.slice(start)) {
+    const line = (text + comment).trim();
+    const [value] = ERROR_VALUE.exec(line) ?? [];
+    if (value === undefined) continue;
+
+    const isProse = !mayRowHaveWords && /^ +\p{L}/u.test(line.slice(value.length));
+    if (!isProse) check(where, { value, column: 0 });
   }
 }
 
-export const hiddenWeight = (fail: Fail, where: string, value: string): Error =>
+/** Throws if a cell is an error value. After a quote or a comma, such a value is not taken for a comment. */
+export function checkNotErrorValue(column: Column, where: string, cell: string | undefined, fail: Fail): void {
+  const [value] = ERROR_VALUE.exec(cell ?? '') ?? [];
+  if (value !== undefined && value === cell) throw errorValueIn(column, where, value, fail);
+}
+
+const errorValueIn = (column: Column, where: string, value: string, fail: Fail): Error =>
   fail(
-    `${where}: the weight can't be read, because ${value} is a spreadsheet's error value`,
+    `${where}: the ${column} can't be read, because ${value} is a spreadsheet's error value`,
     'Correct the cell. If it is a comment, put a space after the #.',
   );

@@ -3,16 +3,14 @@ import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { showText } from '../../shared/key.js';
 import { checkNotPort, checkNotTitle } from './ambiguity.js';
 import type { Row } from './cells.js';
-import { COLUMNS, type Column, canBeNode, type Head, idColumnOf, NO_HEAD } from './columns.js';
-import { hiddenWeight } from './error-values.js';
+import { COLUMNS, type Column, canBeNode, type Head, NO_HEAD, usedColumnsOf } from './columns.js';
+import { checkNotErrorValue } from './error-values.js';
 import { type Fail, LINE_HINT, type Listing, weightOf } from './listing.js';
 
 /** Adds the rows after a header. */
 export function addTable(listing: Listing, rows: readonly Row[], head: Head, fail: Fail): void {
   const titles = rows[0]!.cells;
-  const idColumn = idColumnOf(head);
-  const idColumns: readonly Column[] = idColumn === 'host' ? ['host', 'port'] : [idColumn];
-  const used = [...idColumns, 'weight', 'zone'] as const;
+  const used = usedColumnsOf(head);
   const columns = used.flatMap((column) =>
     head.includes(column) ? [`${column} from "${titles[head.indexOf(column)]}"`] : [],
   );
@@ -48,15 +46,14 @@ export function addHeaderless(listing: Listing, rows: readonly Row[], fail: Fail
 }
 
 function addRow(listing: Listing, row: Row, head: Head, fail: Fail): void {
-  const { where, cells, errorCell } = row;
-  if (errorCell !== undefined && errorCell.column <= head.indexOf('weight') && !row.hasExplicitWeight) {
-    throw hiddenWeight(fail, where, errorCell.value);
-  }
+  const { where, cells } = row;
   if (head === NO_HEAD && cells.length > head.length) {
     throw fail(`${where}: a node has at most 3 fields, this line has ${cells.length}`, LINE_HINT);
   }
 
   const cell = (column: Column): string | undefined => cells[head.indexOf(column)] || undefined;
+  for (const column of usedColumnsOf(head)) checkNotErrorValue(column, where, cell(column), fail);
+
   const [id, name, host, port, weight, zone] = (['id', 'name', 'host', 'port', 'weight', 'zone'] as const).map(cell);
   const server: Server = { id, name, host, port: port === undefined ? undefined : Number(port) };
   if (id === undefined && name === undefined && host === undefined) {
@@ -82,6 +79,7 @@ function withDecimalPoint({ hasDecimalComma = false }: Row, weight: string): str
 /** Adds nodes from one line or argument: `a,b=2,c`. */
 export function addItems(listing: Listing, where: string, items: readonly string[], fail: Fail): void {
   for (const item of items) {
+    checkNotErrorValue('id', where, item, fail);
     const equals = item.lastIndexOf('=');
     const hint = 'Write id=weight; an id with = in it needs a file.';
     if (equals < 0) {
