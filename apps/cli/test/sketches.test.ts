@@ -251,6 +251,17 @@ describe('dsys bloom', () => {
     }
   });
 
+  test.each(['text', 'bytes', 'integer', 'hex'])('build suggests a query that finds its %s keys', async (type) => {
+    const [out, stdin] = [at(`my ${type}.bloom`), '10\n42\n'];
+    const built = await dsys(['bloom', 'build', '--expected', '10', '--out', out, '--key-type', type], { stdin });
+    const [, path, options] = /dsys bloom filter '(.*)' (.*)\n/.exec(built.out)!;
+    const query = ['bloom', 'filter', path!, ...options!.replace('FILE', '-').split(' ')];
+    expect(await dsys(query, { stdin })).toMatchObject({ code: 0, out: stdin });
+
+    // The key type of merged filters is unknown.
+    expect((await dsys(['bloom', 'build', out, '--out', at('merged.bloom')])).out).not.toContain('dsys bloom filter');
+  });
+
   test('merges compatible filters, and reports how others differ', async () => {
     for (const [name, from] of [
       ['a', 0],

@@ -186,7 +186,7 @@ const filterOf = (format: string, filter: BloomFilter): Explanation => ({
   },
   estimate: exactly('items, about', filter.estimateCount()),
   notes: [
-    `dsys bloom filter queries it, and dsys bloom build merges it with others.${filter.layout === 'split-block' ? ' Parquet uses the same bits: see writeParquetBloomFilter of @dsys/bloom/parquet.' : ''}`,
+    `dsys bloom filter queries it, given the --key-type of its keys, and dsys bloom build merges it with others.${filter.layout === 'split-block' ? ' Parquet uses the same bits: see writeParquetBloomFilter of @dsys/bloom/parquet.' : ''}`,
   ],
 });
 

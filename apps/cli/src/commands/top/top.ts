@@ -32,7 +32,7 @@ const topCommand: CommandSpec<Options> = {
   description:
     'Lists the most frequent lines in bounded memory (SpaceSaving). It tracks --capacity lines, which include every line whose share ' +
     'is above 1 / capacity. Counts are never underestimated, and the "at least" column gives a lower ' +
-    'bound. Sketches from other machines or days can be merged.',
+    'bound. Sketches from other machines or days can be merged, if they have the same --key-type.',
   operands: [['[sketches...]', 'files written with --out, to merge with each other and with the input']],
   options: [
     integerOption('-n, --number <n>', 'how many lines to list', 1, 1_000_000).default(10),
