@@ -1,14 +1,19 @@
 /** Converts values to JSON, and refuses those whose contents `JSON.stringify` would drop without an error. */
+
 import { isError, isMap, isSet, wrongType } from '@dsys/codec';
+import { hasPrivateData } from './private-fields.js';
 
 /** A part of a value that JSON cannot represent. */
 interface Loss {
   readonly description: string;
   /** The way to that part, such as `.quotas[0]`. */
   readonly path: string;
+  readonly remedy: string;
 }
 
-const lossOf = (description: string): Loss => ({ description, path: '' });
+const CONVERT = 'Convert it to a plain object, an array, a string, a finite number or null.';
+
+const lossOf = (description: string, remedy = CONVERT): Loss => ({ description, path: '', remedy });
 
 export function jsonOf(value: unknown): string {
   // JSON.stringify turns a promise into {}, which would replace the stored value.
@@ -23,8 +28,7 @@ export function jsonOf(value: unknown): string {
   const loss = findLoss(value, '');
   if (loss === null) return json;
   const problem = `value${loss.path} is ${loss.description}, which JSON cannot represent.`;
-  const remedy = 'Convert it to a plain object, an array, a string, a finite number or null.';
-  throw Object.assign(new TypeError(`${problem} ${remedy}`), { code: 'bad-option', option: 'value' });
+  throw Object.assign(new TypeError(`${problem} ${loss.remedy}`), { code: 'bad-option', option: 'value' });
 }
 
 /** @param key - The value's index in its array, or its name in its object. */
@@ -40,7 +44,9 @@ function findLoss(given: unknown, key: string | number): Loss | null {
       return Number.isFinite(value) ? null : lossOf(String(value));
     case 'object':
       if (value === null) return null;
-      return Array.isArray(value) ? findLossInArray(value) : findLossInObject(value);
+      return Array.isArray(value)
+        ? findLossInArray(value)
+        : findLossInObject(value, value === given && hasToJson(given));
     case 'symbol':
       return lossOf('a symbol');
     // An object omits an optional field or a method, whereas an array would get `null` in its place.
@@ -64,10 +70,16 @@ function findLossInArray(array: readonly unknown[]): Loss | null {
   return null;
 }
 
-function findLossInObject(object: object): Loss | null {
+/** @param isOwnJson - Whether the object's `toJSON` returns the object itself, and so accepts its public fields. */
+function findLossInObject(object: object, isOwnJson: boolean): Loss | null {
   const names = Object.keys(object);
-  const type = object.constructor === Object ? null : opaqueTypeOf(object, names);
-  if (type !== null) return lossOf(`an object of type ${type}`);
+  if (object.constructor !== Object) {
+    const type = opaqueTypeOf(object, names);
+    if (type !== null) return lossOf(`an object of type ${type}`);
+    if (!isOwnJson && hasPrivateData(object, names)) {
+      return lossOf('an instance with data in private fields', 'Give its class a toJSON method.');
+    }
+  }
 
   for (const name of names) {
     const loss = findLoss((object as Record<string, unknown>)[name], name);

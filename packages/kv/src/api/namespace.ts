@@ -190,8 +190,9 @@ export class KvNamespace {
   /**
    * Writes a key whose value is `JSON.stringify(value)`.
    *
-   * @throws TypeError if JSON cannot represent a part of the value, such as a `Map`, a `Set` or `NaN`. The message has
-   * its path. A property that is `undefined` or a function is omitted, and a `Date` becomes a string.
+   * @throws TypeError if JSON cannot represent a part of the value, such as a `Map`, a `Set`, `NaN`, or an instance
+   * without `toJSON` that has only private fields or exposes one through a getter. The message has its path. Any other
+   * private field is omitted, and so is a property that is `undefined` or a function. A `Date` becomes a string.
    */
   putJson(key: Bytes, value: unknown, options?: WithLease & WithTtl & WithPrevious & CallOptions): Promise<PutResult> {
     return rejecting(() => this.put(key, jsonOf(value), options));
@@ -462,6 +463,7 @@ export class KvNamespace {
    * older one of another process is listed again once the newer one has ended. A write with a lease or a TTL of its own
    * counts as such a newer registration.
    * @param value - Data for the instance's clients, such as its address.
+   * @throws RangeError if the key holds a permanent record, which has no lease.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;

@@ -4,9 +4,10 @@
  * A version of the key belongs to this registration if it has its lease, or none, as after a plain `put`. The registrar
  * adopts the value of every such version, whoever wrote it. A version with another lease belongs to a newer registration.
  *
- * Only the first write is unconditional. Each later one requires that the key is unchanged since it was read, so it
- * reverts neither a newer value nor a newer registration.
+ * Each write requires that the key is unchanged since it was read. So the first one overwrites no permanent record, and
+ * a later one reverts neither a newer value nor a newer registration.
  */
+
 import * as shared from '@dsys/core/service/internal';
 import { type Context, isFull, retry } from '../api/context.js';
 import { grantLease, type HeldLease, type Timing } from '../api/lease.js';
@@ -14,8 +15,9 @@ import { type Deferred, Scope } from '../api/scope.js';
 import { openStream } from '../api/watch.js';
 import type { CallOptions } from '../backend.js';
 import { Compacted } from '../errors.js';
-import type { KeyValue, TxnRequest } from '../model.js';
+import type { KeyValue, RangeResponse, TxnRequest } from '../model.js';
 import { untilDeleted } from './key-monitor.js';
+import { refusePermanentRecord } from './permanent-record.js';
 import { isRecoverable, withinTtl } from './queue.js';
 
 interface Settings {
@@ -27,6 +29,14 @@ interface Settings {
   /** Whether this store has no later registration of the key. */
   isNewest(): boolean;
 }
+
+/** A write that succeeds only if the key still has this version, or is still absent. */
+const putOver = (current: KeyValue | null, key: Uint8Array, value: Uint8Array, lease: HeldLease): TxnRequest => ({
+  type: 'txn',
+  compare: [{ key, field: 'modRevision', operator: '=', operand: current?.modRevision ?? 0 }],
+  success: [{ type: 'put', key, value, lease: lease.id }],
+  failure: [],
+});
 
 export class Registrar {
   private readonly context: Context;
@@ -56,9 +66,14 @@ export class Registrar {
     const { key, timing } = this.settings;
     const lease = await grantLease(context, timing, call);
     try {
-      const request = { type: 'put', key, value, lease: lease.id, previous: true } as const;
-      const { revision, previous } = await context.backend.execute(request, call);
-      this.recordWrite(lease, value, revision, previous);
+      for (let current: KeyValue | null = null; ; ) {
+        const request: TxnRequest = { ...putOver(current, key, value, lease), failure: [{ type: 'range', key }] };
+        const { succeeded, revision, responses } = await context.backend.execute(request, call);
+        if (succeeded) return this.recordWrite(lease, value, revision, current);
+
+        current = (responses[0] as RangeResponse).entries[0] ?? null;
+        if (current !== null) await refusePermanentRecord(context, current, call);
+      }
     } catch (error) {
       void lease.revoke();
       throw error;
@@ -202,15 +217,7 @@ export class Registrar {
     const waiters = [...this.waiters];
 
     try {
-      const { succeeded, revision } = await context.backend.execute(
-        {
-          type: 'txn',
-          compare: [{ key, field: 'modRevision', operator: '=', operand: current?.modRevision ?? 0 }],
-          success: [{ type: 'put', key, value, lease: lease.id }],
-          failure: [],
-        },
-        call,
-      );
+      const { succeeded, revision } = await context.backend.execute(putOver(current, key, value, lease), call);
       if (!succeeded) return false;
 
       this.recordWrite(lease, value, revision, current);

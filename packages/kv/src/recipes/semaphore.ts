@@ -11,6 +11,7 @@
  */
 import { assert } from '@dsys/codec';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import * as shared from '@dsys/core/service/internal';
 import { callOptionsOf, checkFunction, integerOf } from '../api/arguments.js';
 import { bytesOf, textOf } from '../api/bytes.js';
 import type { Context } from '../api/context.js';
@@ -21,7 +22,7 @@ import type { CallOptions } from '../backend.js';
 import { CALL_NAMES } from '../backend-options.js';
 import { Compacted } from '../errors.js';
 import { prefixRange } from '../keys.js';
-import type { KeyRange, PutRequest, RangeResponse } from '../model.js';
+import type { KeyRange, KeyValue, PutRequest, RangeResponse } from '../model.js';
 import { checkName, isContender, keyUnder, LIMIT, rangeUnder, SLOT, slotOf } from './layout.js';
 import { acquire, type Lock, type LockOptions, lockOf, whileHolding } from './lock.js';
 import {
@@ -51,7 +52,8 @@ export interface Semaphore {
    */
   acquire(options?: LockOptions): Promise<Permit>;
   /**
-   * Acquires a permit if one is left after all earlier waiters, and otherwise returns `null`.
+   * Acquires a permit if one is left after all earlier waiters, and otherwise returns `null`. It never waits for a
+   * release. If an earlier waiter does not take its free slot within about 250 ms, it returns `null` too.
    *
    * @throws NotApplied if the store is unreachable.
    */
@@ -75,6 +77,10 @@ export interface Semaphore {
    */
   remove(options?: CallOptions): Promise<boolean>;
 }
+
+/** A live contender with a free slot leaves the queue within this time, or on a slow link within this many round trips. */
+const MIN_ADMISSION_MS = 250;
+const ADMISSION_ROUND_TRIPS = 8;
 
 interface Occupancy {
   readonly limit: number;
@@ -137,19 +143,53 @@ class Admission {
 
   async admit(contender: Contender, queued: Joined): Promise<Ticket | null> {
     const context = this.#context;
-    const { signal, waits } = contender;
-    if (!waits && !(await this.#hasCapacityFor(queued, signal))) return null;
-    await untilTurn(context, contender, queued);
+    if (contender.waits) {
+      await untilTurn(context, contender, queued);
+    } else if (!(await this.#tryTurn(contender, queued))) {
+      return null;
+    }
+
     const ticket = await throughOutages(context, contender, () => this.#takeSlot(contender, queued));
     if (ticket !== null) monitor(context, ticket);
     return ticket;
   }
 
-  async #hasCapacityFor({ token }: Ticket, signal: AbortSignal): Promise<boolean> {
-    const all = await this.#context.backend.execute({ type: 'range', ...rangeUnder(this.#name) }, { signal });
-    const { holders, limit } = this.#occupancyIn(all);
-    const earlier = all.entries.filter((entry) => isContender(this.#name, entry) && entry.createRevision < token);
-    return holders.size + earlier.length < limit;
+  /**
+   * Lets earlier contenders take their slots, and returns whether this one is then first. It gives up if they need all
+   * free slots, or if the queue stops moving: behind a lock of the same name, a dead waiter, or one with a lower limit.
+   */
+  async #tryTurn(contender: Contender, queued: Joined): Promise<boolean> {
+    const { backend, clock } = this.#context;
+    const { signal, checkKeys } = contender;
+    const isEarlier = (entry: KeyValue): boolean =>
+      isContender(this.#name, entry) && entry.createRevision < queued.token;
+    for (let before = Number.POSITIVE_INFINITY; ; ) {
+      const startMs = clock.now();
+      const all = await backend.execute({ type: 'range', ...rangeUnder(this.#name) }, { signal });
+      checkKeys?.(all.entries);
+      const { holders, limit } = this.#occupancyIn(all);
+      const earlier = all.entries.filter(isEarlier).length;
+      if (holders.size + earlier >= limit || earlier === before) return false;
+      if (earlier === 0) return true;
+
+      before = earlier;
+      const admissionMs = Math.max(MIN_ADMISSION_MS, ADMISSION_ROUND_TRIPS * (clock.now() - startMs));
+      if (await this.#isFirstWithin(admissionMs, contender, queued)) return true;
+    }
+  }
+
+  #isFirstWithin(timeoutMs: number, contender: Contender, queued: Joined): Promise<boolean> {
+    const { clock } = this.#context;
+    return shared.withRequestSignal(clock, shared.deadlineIn(clock, timeoutMs, contender.signal), async (stop) => {
+      try {
+        await untilTurn(this.#context, { ...contender, signal: stop }, queued);
+        return true;
+      } catch (error) {
+        contender.signal.throwIfAborted();
+        if (!stop.aborted) throw error;
+        return false;
+      }
+    });
   }
 
   /** Idempotent: after an unknown outcome, it finds the slot that has its lease. */

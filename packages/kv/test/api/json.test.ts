@@ -20,7 +20,61 @@ class Names extends Set<string> {
   }
 }
 
+class Job {
+  #id = 7;
+  get id() {
+    return this.#id;
+  }
+}
+
+class NamedJob extends Job {
+  name = 'mail';
+}
+
+class Counter {
+  #count = 0;
+  next() {
+    return ++this.#count;
+  }
+}
+
+const ids = new WeakMap<object, number>();
+class OlderJob {
+  name = 'mail';
+  get id() {
+    return ids.get(this);
+  }
+}
+
+/** Its private members are a helper, a cache and a method, and its getters derive their values. */
+class Square {
+  side = 2;
+  #log = console.log;
+  #area: number | undefined;
+  get area() {
+    this.#area ??= this.side ** 2;
+    return this.#area;
+  }
+  get perimeter() {
+    return this.#times(4);
+  }
+  #times(n: number) {
+    this.#log(n);
+    return n * this.side;
+  }
+}
+
+class Defaults {
+  get theme() {
+    return 'dark';
+  }
+}
+
 test.each<[string, unknown]>([
+  ['value is an instance with data in private fields', new Job()],
+  ['value.named is an instance with data in private fields', { named: new NamedJob() }],
+  ['value[0] is an instance with data in private fields', [new Counter()]],
+  ['value.older is an instance with data in private fields', { older: new OlderJob() }],
   ['value is NaN', Number.NaN],
   ['value.a[1].b is -Infinity', { a: [0, { b: Number.NEGATIVE_INFINITY }] }],
   ['value["a b"] is an object of type Set', { 'a b': Object.assign(new Set([1]), { label: '' }) }],
@@ -45,6 +99,12 @@ test.each<[string, unknown]>([
   ['primitives', [null, true, '', -0, 1e308, {}, []]],
   ['an optional field', { a: undefined }],
   ['instances of classes', [new Point(), new Tagged(), new (class {})()]],
+  ['private helpers and derived getters', [new Square(), new Defaults()]],
+  ['private fields and toJSON', Object.assign(new Job(), { toJSON: () => ({ id: 7 }) })],
+  [
+    'private fields that an own property exposes',
+    Object.defineProperty(new Job(), 'id', { value: 7, enumerable: true }),
+  ],
   ['objects without a prototype, or of another realm', [Object.create(null), runInNewContext('[{}, new Date(0)]')]],
   ['objects with toJSON', [new Date(0), new URL('https://a.example'), Buffer.of(1), new Names(['ada'])]],
   ['fields with special names', { toJSON: 1, constructor: 2 }],

@@ -1,6 +1,8 @@
 /** Updates, expiry, semaphores and mirrors under faults, and what locks report. All run on virtual time. */
+
 import { OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
+import type { Kv } from '../../src/api/index.js';
 import { Compacted } from '../../src/errors.js';
 import { track } from '../virtual-cluster.js';
 import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
@@ -193,6 +195,32 @@ describe('semaphore', () => {
     const tried = track(store.semaphore('s', 1).tryAcquire());
     await elapse(50);
     expect(tried.value).toBeNull();
+  });
+
+  test.each<[string, (kv: Kv) => Promise<unknown>]>([
+    ['a lock of the same name', (kv) => kv.lock('s')],
+    ['a leader of the same name', (kv) => kv.elect('s').campaign('')],
+    ['a waiter with a lower limit', (kv) => kv.semaphore('s', 1).acquire()],
+  ])('tryAcquire returns null behind %s, and leaves the queue', async (_, block) => {
+    const { store, instance, finish, elapse } = await virtualInstances();
+    await finish(store.semaphore('s', 5).acquire());
+    track(block(instance().kv));
+    await elapse(50);
+    const keys = await finish(store.count({ prefix: 's/' }));
+    const tried = track(store.semaphore('s', 5).tryAcquire());
+    await elapse(400);
+    expect([tried.value, await finish(store.count({ prefix: 's/' }))]).toEqual([null, keys]);
+  });
+
+  test('tryAcquire gets a free slot behind a long queue that keeps moving', async () => {
+    const { store, instance, finish, elapse, sleep } = await virtualInstances();
+    const { kv, inject } = instance();
+    for (let i = 0; i < 5; i++) {
+      inject(puts('.slot'), (send) => sleep(150).then(send));
+      track(kv.semaphore('s', 6).acquire());
+    }
+    await elapse(50);
+    expect(await finish(store.semaphore('s', 6).tryAcquire())).toMatchObject({ slot: 5 });
   });
 
   test('a limit that is lowered just before an admission prevents it', async () => {

@@ -82,6 +82,7 @@ test('a second registration ends the first only if it succeeds, and that is no e
   await expect(finish(kv.register('s', 'a', 'refused'))).rejects.toBe(FULL);
   await finish(first.update('updated'));
 
+  inject(puts('second'), (send) => send()); // This attempt only finds the first entry.
   inject(puts('second'), (send) => send().finally(() => sleep(200)));
   const second = await finish(kv.register('s', 'a', 'second'));
   await finish(second.close());
@@ -103,4 +104,18 @@ test('the removal of a detached entry is repeated after a failure, and spares a 
   inject(isRemoval, (send) => store.put('s/b', 'offline').then(send));
   await finish(followed.close());
   expect((await finish(store.list({ prefix: 's/' }))).entries).toMatchObject([{ key: 's/b' }]);
+});
+
+test('a record that is written while a registration takes over an entry is not overwritten', async () => {
+  const { store, instance, finish } = await virtualInstances();
+  const { kv, inject } = instance();
+  await finish(store.put('s/a', 'crashed', { ttlSeconds: 60 }));
+  inject(puts('serving'), (send) => send());
+  inject(puts('serving'), async (send) => {
+    await store.delete('s/a');
+    await store.put('s/a', 'record');
+    return send();
+  });
+  await expect(finish(kv.register('s', 'a', 'serving', QUIET))).rejects.toThrow('permanent record');
+  expect(await finish(store.getText('s/a'))).toBe('record');
 });

@@ -50,6 +50,33 @@ export function registrationTests(f: Fixture): void {
   });
 
   describe('a registration', () => {
+    test.each(['one version', 'three versions', 'a compacted history', 'an ended registration before it'])(
+      'refuses to overwrite a permanent record with %s',
+      async (history) => {
+        if (history.includes('registration')) await (await register('serving')).close();
+        if (/three|compacted/.test(history)) for (const value of ['1', '2']) await f.other.put(k('s/a'), value);
+        const { revision } = await f.other.put(k('s/a'), 'record');
+        if (history.includes('compacted')) await f.other.compact(revision);
+
+        const message = expect.stringContaining(`"${k('s/a')}" holds a permanent record`);
+        await expect(register('serving')).rejects.toMatchObject({ name: 'RangeError', code: 'bad-option', message });
+        await f.kv.close();
+        expect(await f.other.get(k('s/a'))).toMatchObject({ modRevision: revision, lease: 0n });
+      },
+    );
+
+    test.each([0, 1, 3])('takes over the entry of a crashed instance after %i plain puts', async (puts) => {
+      const { revision } = await f.other.put(k('s/a'), 'serving', LONG);
+      await f.other.put(k('unrelated'), '');
+      await f.other.compact(revision + 1);
+      for (let i = 0; i < puts; i++) await f.other.put(k('s/a'), 'draining');
+
+      const registration = await register('restarted');
+      expect((await leasedEntry()).text()).toBe('restarted');
+      await registration.close();
+      expect(await f.other.get(k('s/a'))).toBeNull();
+    });
+
     test.each(['kept', 'compacted'])(
       'adopts a change that its watch missed, if the older history is %s',
       async (history) => {
