@@ -29,8 +29,8 @@ export async function churn(
 
   const counts = { requests: 0, wrong: 0, failed: 0, failedElsewhere: 0 };
   let affected: string | undefined;
-  pool.on('eject', ({ node, error }) => {
-    if (node.id !== affected) console.error(`${node.id} was ejected without an injected fault: ${error}`);
+  pool.on('eject', ({ id, error }) => {
+    if (id !== affected) console.error(`${id} was ejected without an injected fault: ${error}`);
   });
   let isRunning = true;
   const callers = Array.from({ length: CALLERS }, async () => {

@@ -86,6 +86,21 @@ test.each([
   expect([cause.constructor, cause.name, cause.code]).toEqual([thrown.constructor, thrown.name, thrown.code]);
 });
 
+test("events have the node's masked ID for logs, and the caller's own node", async () => {
+  const pool = openPool({ nodes: [URL], open: () => Promise.reject(new Error('down')), clock: new TestClock() });
+  const events: unknown[] = [];
+  for (const name of ['error', 'eject']) pool.on(name, (event) => events.push(event));
+
+  await pool.run('key', open).catch(() => undefined);
+  const [{ id }] = pool.status().nodes;
+  await pool.close();
+  expect(id).not.toContain('secret');
+  expect(events).toMatchObject([
+    { id, node: URL },
+    { id, node: URL },
+  ]);
+});
+
 test('a printed pool shows no URL, even while a node drains', async () => {
   const pool = openPool({ nodes: [{ id: 'a', url: URL }], open });
   const release = await pool.run('key', (_, { hold }) => hold());
