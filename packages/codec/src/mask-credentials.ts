@@ -54,6 +54,14 @@ function maskParameters(text: string, scheme: string): string {
  */
 export const maskAddressesIn = (text: string): string => text.replace(/.+/g, maskLine);
 
+/**
+ * Masks a wrong argument that an error will quote, and that may be an address. `mustBe` cannot do this itself, because
+ * replicated commands throw its text, which must not change.
+ *
+ * @internal
+ */
+export const maskArgument = <T>(value: T): T => (typeof value === 'string' ? (maskAddressesIn(value) as T) : value);
+
 function maskLine(line: string): string {
   if (!MAY_HAVE_CREDENTIAL.test(line)) return line;
 

@@ -10,6 +10,7 @@
  */
 import {
   ByteWriter,
+  maskArgument,
   type OptionNames,
   outOfRange,
   requireOptions,
@@ -311,7 +312,7 @@ function checkName(name: string): void {
 }
 
 function checkReplicas(replicas: readonly PbftReplica[]): void {
-  if (!Array.isArray(replicas)) throw wrongType('replicas', 'an array of { id, publicKey }', replicas);
+  if (!Array.isArray(replicas)) throw wrongType('replicas', 'an array of { id, publicKey }', maskArgument(replicas));
   if (replicas.length === 0 || replicas.length > MAX_REPLICAS) {
     throw outOfRange('replicas', `4..${MAX_REPLICAS} replicas`, replicas.length);
   }

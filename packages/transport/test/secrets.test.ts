@@ -44,3 +44,16 @@ test('a printed WebSocket transport does not show its token', () => {
   const transport = openWebSocket({ self: 'a', token: 'secret' });
   expect(inspect(transport, { depth: null }) + JSON.stringify(transport)).not.toContain('secret');
 });
+
+test("a printed WebSocket transport does not show a peer's password after a failed dial", async () => {
+  class Refused {
+    constructor() {
+      throw new Error('refused');
+    }
+  }
+  const peers = new Map([['b', 'ws://app:secret@hub/?key=secret']]);
+  const transport = openWebSocket({ self: 'a', peers, WebSocket: Refused });
+  await new Promise((resolve) => transport.on('rejected', resolve));
+  expect(inspect(transport, { depth: null })).not.toContain('secret');
+  await transport.close();
+});

@@ -6,7 +6,7 @@
  *
  * A body is one request or a batch of requests (`batch-format.ts`).
  */
-import { isDecodeError, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { isDecodeError, maskArgument, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials, isLoopbackHost, OpenConnections, type PemCredentials } from '@dsys/transport';
 import type { Log } from '../driver/telemetry/hooks.js';
 import { type Logger, logOf } from '../driver/telemetry/logger.js';
@@ -129,7 +129,11 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
   const { host, port } = parse(listen);
   const isUnprotected = tls === undefined && authorize === undefined;
   if (isUnprotected && !isLoopbackHost(host)) {
-    throw outOfRange('listen', 'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set', listen);
+    throw outOfRange(
+      'listen',
+      'a loopback address, such as 127.0.0.1:8001, unless tls or authorize is set',
+      maskArgument(listen),
+    );
   }
   if (authorize !== undefined && typeof authorize !== 'function') throw wrongType('authorize', 'a function', authorize);
 
@@ -314,7 +318,7 @@ const serverTlsOf = (tls: ClientCredentials): object => ({
 /** Parses `host:port`. An IPv6 host is in brackets. */
 function parse(listen: string): { readonly host: string; readonly port: number } {
   const [, host = '', port = ''] = /^(.+):(\d{1,5})$/.exec(String(listen)) ?? [];
-  if (host === '' || Number(port) > 65_535) throw outOfRange('listen', 'host:port', listen);
+  if (host === '' || Number(port) > 65_535) throw outOfRange('listen', 'host:port', maskArgument(listen));
   return { host: host.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };
 }
 

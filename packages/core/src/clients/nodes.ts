@@ -1,4 +1,4 @@
-import { hideProperties, outOfRange, wrongType } from '@dsys/codec';
+import { hideProperties, maskArgument, outOfRange, wrongType } from '@dsys/codec';
 import type { RedirectRule } from './redirects.js';
 import type { Reply } from './wire-format.js';
 
@@ -23,7 +23,7 @@ export class Nodes {
 
   constructor(nodes: Readonly<Record<string, string>>, mayFollow: RedirectRule) {
     if (typeof nodes !== 'object' || nodes === null) {
-      throw wrongType('nodes', 'an object that maps node IDs to URLs', nodes);
+      throw wrongType('nodes', 'an object that maps node IDs to URLs', maskArgument(nodes));
     }
     this.urls = new Map(Object.entries(nodes));
     hideProperties(this, 'urls'); // A URL may contain a password or a token.

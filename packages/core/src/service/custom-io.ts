@@ -1,5 +1,5 @@
 /** The options that replace TCP and the data directory with the caller's transport and storage. */
-import { outOfRange, requireOptions, wrongType } from '@dsys/codec';
+import { maskArgument, outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import {
   checkNodeId,
   type NodeId,
@@ -161,7 +161,7 @@ export function connectWithIo<Options, Client>(
 }
 
 async function closingOnFailure<T>(given: CustomIo, start: () => Promise<T>): Promise<T> {
-  const { transport, clientTransport, storage } = requireOptions(given);
+  const { transport, clientTransport, storage } = requireOptions(maskArgument(given));
   try {
     return await start();
   } catch (error) {
@@ -176,7 +176,7 @@ function addressesFrom(members: unknown): Record<NodeId, string> {
     throw wrongType(
       'members',
       `an array of 1 to ${MAX_MEMBERS} node IDs, because transport has the addresses`,
-      members,
+      maskArgument(members),
     );
   }
 

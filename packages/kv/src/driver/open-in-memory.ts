@@ -1,5 +1,5 @@
 /** Starts members without sockets or files. */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { maskArgument, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { nextUint32 } from '@dsys/core';
 import { systemClock } from '@dsys/core/driver';
 import type { SimulatedEnvironment, SimulatedOptions } from '@dsys/core/service';
@@ -32,7 +32,7 @@ export const IN_MEMORY_OPTION_NAMES: OptionNames<InMemoryOptions> = {
 export function startSimulated(environment: SimulatedEnvironment, options: SimulatedKvOptions): Starting {
   const { id, transport, storage, clock } = environment;
   const { name = 'test', members = shared.DEFAULT_MEMBERS, log = () => undefined } = options;
-  if (!Array.isArray(members)) throw outOfRange('members', 'an array of node IDs', members);
+  if (!Array.isArray(members)) throw outOfRange('members', 'an array of node IDs', maskArgument(members));
 
   const settings = {
     ...settingsOf({
@@ -59,7 +59,7 @@ export function optionsIn<T>(args: [options?: T]): T | InMemoryOptions {
 
 /** Starts a store with one member, whose log is in memory. */
 export async function openInMemory(...args: [options?: InMemoryOptions]): Promise<KvMember> {
-  const options = resolveOptions('openKv', optionsIn(args), IN_MEMORY_OPTION_NAMES);
+  const options = resolveOptions('openKv', maskArgument(optionsIn(args)), IN_MEMORY_OPTION_NAMES);
   const id = 'local';
   const settings = settingsOf({
     ...options,

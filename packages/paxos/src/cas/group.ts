@@ -1,5 +1,5 @@
 /** Cluster configuration of CASPaxos. Every frame and every disk identifies its cluster. */
-import { type OptionNames, wrongType } from '@dsys/codec';
+import { maskArgument, type OptionNames, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { checkInstance } from '../instance.js';
@@ -51,7 +51,7 @@ export function checkGroup(of: CasGroup): CheckedGroup {
     return { cluster, founders: NO_MEMBERS, changes: all, mark: 0 };
   }
 
-  if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
+  if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', maskArgument(members));
 
   const voters = checkVoters(members, 'members', 1).map((voter) => ({ ...voter, incarnation: 1 }));
   const { mark } = checkInstance({ name: cluster, acceptors: voters.map(({ id }) => id) }, NAMES);

@@ -1,4 +1,4 @@
-import { isUint8Array, outOfRange, unreachable, wrongType } from '@dsys/codec';
+import { isUint8Array, maskArgument, outOfRange, unreachable, wrongType } from '@dsys/codec';
 import type { Applied, Ref, Unknown } from '@dsys/core';
 import {
   type CallOptions,
@@ -84,7 +84,7 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
    */
   static async bootstrap(options: CasRegisterOptions): Promise<CasRegister> {
     const { id, cluster, members } = checkNames(options);
-    if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
+    if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', maskArgument(members));
     if (!members.some((each) => each?.id === id)) {
       checkGroup(options);
       throw outOfRange('id', `a member of ${JSON.stringify(cluster)}`, id);

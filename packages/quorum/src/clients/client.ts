@@ -7,6 +7,7 @@ import {
   isDecodeError,
   isUint8Array,
   maskAddress,
+  maskArgument,
   type OptionNames,
   outOfRange,
   wrongType,
@@ -221,7 +222,7 @@ export function openStore(options: StoreClientOptions): QuorumClient {
   const custom = customTransport(options);
   const transport = custom ?? httpTransport(tls, { headers, fetch });
   if (typeof nodes !== 'object' || nodes === null) {
-    throw wrongType('nodes', 'an object that maps node IDs to URLs', nodes);
+    throw wrongType('nodes', 'an object that maps node IDs to URLs', maskArgument(nodes));
   }
 
   let places = Object.entries(nodes);

@@ -6,7 +6,7 @@
  *     key ──► ring ──► n2 n5 n1            │ n4 n3
  *                      preference list (N) │ fallback nodes, in order
  */
-import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
+import { maskArgument, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { xxh64 } from '@dsys/hash';
 import { Ring } from '@dsys/hashring/lean';
@@ -233,7 +233,7 @@ const TRIMMED =
 
 /** Validates the members and sorts them by ID. */
 function checkMembers(nodes: readonly QuorumMember[]): readonly QuorumMember[] {
-  if (!Array.isArray(nodes)) throw wrongType('nodes', 'an array of { id }', nodes);
+  if (!Array.isArray(nodes)) throw wrongType('nodes', 'an array of { id }', maskArgument(nodes));
   if (nodes.length === 0 || nodes.length > MAX_NODES) {
     throw outOfRange('nodes', `1 to ${MAX_NODES} nodes`, nodes.length);
   }

@@ -1,5 +1,5 @@
 /** Rejects unknown options, with suggestions for the names that other Dynamo-style stores use. */
-import { type OptionNames, resolveOptions, type UnknownOptionPolicy } from '@dsys/codec';
+import { maskArgument, type OptionNames, resolveOptions, type UnknownOptionPolicy } from '@dsys/codec';
 
 /** Likely mistakes that do not resemble the correct option name. */
 const SUGGESTIONS: Readonly<Record<string, string>> = {
@@ -20,7 +20,7 @@ const SUGGESTIONS: Readonly<Record<string, string>> = {
 
 /** Returns `given`. Throws a `RangeError` if it has an option that `names` lacks. */
 export const checkOptions = <T extends object>(caller: string, given: T, names: NoInfer<OptionNames<T>>): T =>
-  resolveOptions(caller, given, names, policyFor(names));
+  resolveOptions(caller, maskArgument(given), names, policyFor(names));
 
 /** Cached per table, because every request checks its options. */
 const POLICIES: WeakMap<object, UnknownOptionPolicy> = /* @__PURE__ */ new WeakMap();

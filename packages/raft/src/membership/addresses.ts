@@ -6,7 +6,7 @@
  *     127.0.0.1:7001   listens on loopback; connecting to it reaches the caller's own machine
  *     10.0.0.1:7001    reaches the same machine from everywhere
  */
-import { maskAddress, wrongType } from '@dsys/codec';
+import { maskAddress, maskArgument, wrongType } from '@dsys/codec';
 import type { Member } from './configuration.js';
 
 const HOST = /^(?:[a-z][a-z\d+.-]*:\/\/)?(?:[^@/]*@)?(\[[^\]]*\]|[^:/]*)/i;
@@ -44,7 +44,7 @@ export function advertisedAddress(address: string): string {
  * @returns A message that names the affected members and the remedy, or `null` if there is no problem.
  */
 export function checkAddresses(members: readonly Pick<Member, 'id' | 'address'>[]): string | null {
-  if (!Array.isArray(members)) throw wrongType('members', 'an array of members', members);
+  if (!Array.isArray(members)) throw wrongType('members', 'an array of members', maskArgument(members));
   const own = members.filter(({ address }) => isLocalAddress(address));
   const remote = members.find(({ address }) => address !== '' && !isLocalAddress(address));
   if (own.length === 0 || remote === undefined) return null;

@@ -1,5 +1,5 @@
 /** The options of the server, and the rule that a port other than loopback must be secured. */
-import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
+import { maskArgument, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import { createHostCheck } from '@dsys/core/operator';
 import { checkCredentials, isLoopbackHost, type PemCredentials } from '@dsys/transport';
@@ -165,7 +165,7 @@ export function settingsOf(given: EtcdServerOptions, maxRequestBytes: number): S
     throw outOfRange(
       'listen',
       'a loopback address, unless tls has a ca for client certificates or insecure is true',
-      listen,
+      maskArgument(listen),
     );
   }
 
@@ -207,12 +207,16 @@ const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?[0:]+\]?)$/.tes
 function metricsAddressOf(url: string, hasTls: boolean, isListed: (host: string) => boolean): MetricsAddress {
   const match = typeof url === 'string' ? /^(https?):\/\/([^/@]+:\d+)\/?$/.exec(url) : null;
   if (match === null) {
-    throw outOfRange('listenMetrics', "a URL with a port and without a path, such as 'http://0.0.0.0:2381'", url);
+    throw outOfRange(
+      'listenMetrics',
+      "a URL with a port and without a path, such as 'http://0.0.0.0:2381'",
+      maskArgument(url),
+    );
   }
 
   const isSecure = match[1] === 'https';
   if (isSecure && !hasTls) {
-    throw outOfRange('listenMetrics', 'an http:// URL, because the server has no certificate', url);
+    throw outOfRange('listenMetrics', 'an http:// URL, because the server has no certificate', maskArgument(url));
   }
 
   const { host, port } = parseAddress('listenMetrics', match[2]!, { lowestPort: 0 });

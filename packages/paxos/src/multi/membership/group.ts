@@ -1,5 +1,5 @@
 /** Cluster configuration of Multi-Paxos. */
-import { ByteWriter, type OptionNames, outOfRange, writeString, wrongType } from '@dsys/codec';
+import { ByteWriter, maskArgument, type OptionNames, outOfRange, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { QuorumSystem } from '../../quorums.js';
@@ -66,7 +66,7 @@ export interface Group {
 export function checkGroup(of: MultiPaxosGroup): Group {
   const { cluster, members = [], quorums } = of;
   checkName(cluster);
-  if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', members);
+  if (!Array.isArray(members)) throw wrongType('members', 'an array of { id }', maskArgument(members));
   if (members.length > MAX_MEMBERS) throw outOfRange('members', `1..${MAX_MEMBERS} members`, members.length);
   if (members.length === 0) return { cluster, founders: null, mark: 0 };
   const voters = members as readonly LogMember[];

@@ -1,5 +1,5 @@
 /** Assembles a client from a directory and connections to the members' ports. */
-import { resolveOptions } from '@dsys/codec';
+import { maskArgument, resolveOptions } from '@dsys/codec';
 import { type Clock, systemClock } from '@dsys/core/driver';
 import { type DefinitionOption, type MemberOptions, NotApplied, StartupFailed } from '@dsys/core/service';
 import {
@@ -72,7 +72,7 @@ const RETRY_MS = 200;
 export async function connect<Definition extends { readonly commands: unknown; readonly queries?: unknown }>(
   options: PbftConnectOptions & DefinitionOption<Definition>,
 ): Promise<PbftServiceClient<Definition['commands'], NonNullable<Definition['queries']>>> {
-  resolveOptions('connect', options as object, OPTION_NAMES);
+  resolveOptions('connect', maskArgument(options) as object, OPTION_NAMES);
   checkSignal(options.signal);
   const timeoutMs = timeoutOf(options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const maxQueuedBytes = maxQueuedBytesOf(options.maxQueuedBytes);

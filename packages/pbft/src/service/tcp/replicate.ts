@@ -1,6 +1,6 @@
 /** Assembles a member from a directory, one port and the system clock. */
 
-import { resolveOptions } from '@dsys/codec';
+import { maskArgument, resolveOptions } from '@dsys/codec';
 import type { Log } from '@dsys/core/driver';
 import { systemClock } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
@@ -88,7 +88,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
   options: PbftReplicateOptions & PbftDefinition<S, C, Q> & SynchronousCommands<Async>,
 ): Promise<PbftMember> {
   const names = { ...MEMBER_OPTION_NAMES, ...OWN_OPTION_NAMES };
-  resolveOptions('replicate', options as object, names, { suggestions: SUGGESTIONS });
+  resolveOptions('replicate', maskArgument(options) as object, names, { suggestions: SUGGESTIONS });
   const settings = memberSettingsOf(options);
   const { signal } = options;
   checkSignal(signal);
