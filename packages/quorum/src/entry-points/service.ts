@@ -82,7 +82,10 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
   const healthOf = (node: QuorumNode) => (): Health =>
     (host.credentials?.addTo(node.health()) as Health | undefined) ?? node.health();
   const adminListener = (node: QuorumNode, access: AdminOptions) =>
-    listenerFor({ ...routesOf(node, healthOf(node)), ...metricsRoute(() => member.metrics.text()) }, access);
+    listenerFor(
+      { ...routesOf(node, healthOf(node), host.checkAddress), ...metricsRoute(() => member.metrics.text()) },
+      access,
+    );
   const host = await sharedTcp.openHost(settings, options, adminListener);
   const member: Member = new Member(settings, host);
   host.reportHealth(() => member.health());

@@ -10,7 +10,7 @@
  * If the store rejects a request, the status is 409, 503 or 504, and the body has the `outcome` of `changeMembers`,
  * `addPrefix` or `backup`.
  */
-import { isError, wrongType } from '@dsys/codec';
+import { isError, maskArgument, wrongType } from '@dsys/codec';
 import type { Health } from '@dsys/core/driver';
 import {
   type AdminOptions,
@@ -122,21 +122,43 @@ export function operatorHandler(node: QuorumNode, options: AdminOptions): (reque
   return handlerFor(routesOf(node), options);
 }
 
-export function routesOf(node: QuorumNode, health: () => Health = () => node.health()): Routes {
+/** @param checkAddress - Throws if the network cannot use an address. */
+export function routesOf(
+  node: QuorumNode,
+  health: () => Health = () => node.health(),
+  checkAddress?: (address: string) => void,
+): Routes {
   if (typeof node?.status !== 'function') throw wrongType('node', 'a QuorumNode', node);
   return {
     status: { GET: () => jsonReply(200, statusOf(node, health())) },
     ...probes({ health }),
     backup: { GET: async () => backupReply(await node.backup()) },
-    nodes: { POST: (request) => changeReply(changeMembers(node, request)) },
+    nodes: { POST: (request) => changeReply(changeMembers(node, request, checkAddress)) },
     prefixes: { POST: (request) => changeReply(addPrefix(node, request)) },
   };
 }
 
-async function changeMembers(node: QuorumNode, request: AdminRequest): Promise<ChangeNodesResult> {
+async function changeMembers(
+  node: QuorumNode,
+  request: AdminRequest,
+  checkAddress?: (address: string) => void,
+): Promise<ChangeNodesResult> {
   const { nodes, lost, replacePending } = await jsonOf(request, ['nodes', 'lost', 'replacePending']);
   const options = { lost, replacePending, signal: request.signal } as ChangeNodesOptions;
+  if (checkAddress !== undefined && Array.isArray(nodes)) {
+    for (const member of nodes) if (hasNewAddress(node, member)) checkAddress(member.address);
+  }
   return node.changeMembers(nodes as readonly QuorumMember[], options);
+}
+
+/** An address that the store already has is not checked again, because an invalid one would block every change. */
+function hasNewAddress(node: QuorumNode, member: QuorumMember | null): boolean {
+  if (typeof member?.id !== 'string') return false; // `changeMembers` refuses it.
+  const { members, nextMembers, targetMembers } = node.status().ring;
+  const address = maskArgument(member.address);
+  return ![...members, ...(nextMembers ?? []), ...targetMembers].some(
+    (each) => each.id === member.id && (address === undefined || each.address === address),
+  );
 }
 
 async function addPrefix(node: QuorumNode, request: AdminRequest): Promise<AddPrefixResult> {

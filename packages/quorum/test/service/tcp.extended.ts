@@ -134,3 +134,31 @@ test('the probes and the admin API respond, and start-up mistakes name their cau
   await expect(open('n2', { n: 1 })).rejects.toMatchObject({ code: 'other-ring' });
   expect((await open('n2')).health().ready).toBe(true);
 });
+
+test('the admin API refuses an address that the network cannot dial, and starts no change', async () => {
+  const { root, addresses } = await setup();
+  const [address, admin] = addresses;
+  await using store = await openQuorum({
+    name: 's',
+    id: 'n1',
+    dir: root,
+    members: { n1: address },
+    admin,
+    create: 'if-all-empty',
+    log() {},
+  });
+  const post = (...nodes: object[]) =>
+    fetch(`http://${admin}/nodes`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ nodes }),
+    });
+
+  for (const wrong of [`tcp://u:hunter2@${addresses[2]}`, '127.0.0.1', '', undefined]) {
+    const response = await post({ id: 'n1', address }, { id: 'n2', address: wrong });
+    expect([response.status, await response.text()]).toEqual([400, expect.stringMatching(/^(?!.*hunter2).*host:port/)]);
+  }
+  expect((await post({ id: 'n1', address: `tcp://${address}` })).status).toBe(400);
+  expect(await store.members.list()).toMatchObject([{ id: 'n1', address }]);
+  expect((await post({ id: 'n1', address })).status).toBe(200);
+});
