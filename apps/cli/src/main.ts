@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { maskAddressesIn } from '@dsys/codec';
 import type { BadOption } from '@dsys/hashring';
 import { Command, CommanderError } from 'commander';
 import { families } from './commands/families.js';
@@ -41,7 +42,7 @@ async function programFor(argv: readonly string[], context: Context, outcome: Ou
       writeErr: (text) => stderr.write(text),
       outputError: (text, write) =>
         write(
-          text
+          maskAddressesIn(text)
             .replace(/^error: /, 'dsys: ')
             .replace('\n(Did', '\n      (Did')
             .replace(/^(.*too many arguments.*)$/m, `$1 ${ONE_WORD}`),

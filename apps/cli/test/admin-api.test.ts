@@ -140,3 +140,35 @@ test.each([
   });
   expect(await dsys(['quorum', 'status', '--url', url])).toMatchObject({ code, out: expect.stringContaining(text) });
 });
+
+test.each([...FAMILIES.map((family) => `${family} status`), 'raft members', 'quorum ring'])(
+  'dsys %s names a missing or wrong token, and does not call the node unreachable',
+  async (command) => {
+    const url = await serve(command.split(' ')[0] as keyof typeof STATUSES, {}, { token });
+    const missing = await dsys(`${command} --url ${url}`);
+    const wrong = await dsys(`${command} --url ${url}`, { env: { DSYS_ADMIN_TOKEN: 'wrong' } });
+    expect(missing.out + missing.err).toMatch(/^(dsys: )?the admin API requires a token/);
+    expect(wrong.out + wrong.err).toMatch(/^(dsys: )?the admin API rejected the token/);
+  },
+);
+
+test.each([
+  ...FAMILIES.flatMap((family) => [
+    `${family} status --url u:PASSWORD@HOST`,
+    `${family} status --url http://u:PASSWORD@HOST`,
+    `${family} status --url http://u:PASSWORD@HOST --json`,
+    `${family} status --urll=http://u:PASSWORD@HOST`,
+  ]),
+  'raft add n4=tcp://u:PASSWORD@b:1 --url http://HOST',
+  'raft add tcp://u:PASSWORD@b:1 --url http://HOST',
+  'raft replace n1 n4=tcp://u:PASSWORD@b:1 --url http://HOST',
+  'kv status --endpoints u:PASSWORD@HOST',
+  'kv serve --cluster c --id n1 --dir unused --members u:PASSWORD@HOST',
+])('dsys %s prints no password', async (command) => {
+  const voters = [{ id: 'n1', incarnation: 1, address: 'a:1' }];
+  const { host } = new URL(await serve('raft', { members: { voters, outgoing: null, learners: [] } }));
+  // Text of this length is truncated, which removes the `@`.
+  const { out, err } = await dsys(command.replace('HOST', host).replace('PASSWORD', 'hunter2'.repeat(20)));
+  expect(out + err).toMatch(/@|leader n1/);
+  expect(out + err).not.toContain('hunter2');
+});

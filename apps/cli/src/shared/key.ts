@@ -1,3 +1,4 @@
+import { maskAddressesIn } from '@dsys/codec';
 import { Option } from 'commander';
 import { inputError } from './exit.js';
 
@@ -65,6 +66,9 @@ export function showText(text: string, maxLength = 60): string {
   return cut.replace(CONTROL, (c) => `\\u{${c.codePointAt(0)!.toString(16)}}`);
 }
 
+/** Shows text that may contain an address. It masks first, because a truncated credential cannot be recognized. */
+export const showAddress = (text: string, maxLength?: number): string => showText(maskAddressesIn(text), maxLength);
+
 /** Shows several lines in the same way, without cutting them. */
 export const showLines = (text: string): string =>
   text
@@ -95,3 +99,9 @@ export function keyJson(key: KeyValue): { readonly key: string; readonly keyHex?
   const text = bytes.toString('utf8');
   return Buffer.from(text, 'utf8').equals(bytes) ? { key: text } : { key: text, keyHex: bytes.toString('hex') };
 }
+
+/** Returns a copy of a JSON document about nodes, with its `address` and `url` fields masked at any depth. */
+export const withMaskedAddresses = (document: object): unknown =>
+  JSON.parse(JSON.stringify(document), (name, value) =>
+    (name === 'address' || name === 'url') && typeof value === 'string' ? maskAddressesIn(value) : value,
+  );

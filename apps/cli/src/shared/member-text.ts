@@ -1,5 +1,5 @@
 import { usageError } from './exit.js';
-import { showText } from './key.js';
+import { showAddress } from './key.js';
 
 /**
  * Refuses two members that have run together, such as `n1=a:7000n2=b:7000`. An ID may contain `=`, so the first member
@@ -7,6 +7,9 @@ import { showText } from './key.js';
  */
 export function checkSingleMember(text: string, separator: 'comma' | 'space'): void {
   if (/=.*:\d.*=/s.test(text)) {
-    throw usageError(`${showText(text, 200)} contains more than one member`, `Put a ${separator} between the members.`);
+    throw usageError(
+      `${showAddress(text, 200)} contains more than one member`,
+      `Put a ${separator} between the members.`,
+    );
   }
 }

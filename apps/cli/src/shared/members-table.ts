@@ -1,5 +1,5 @@
 import type { Context } from './context.js';
-import { showText } from './key.js';
+import { showAddress, showText } from './key.js';
 import { count, table } from './table.js';
 
 /** A member of a log, as its leader lists it. */
@@ -27,7 +27,7 @@ export function membersTable(
     const known = followers.find((follower) => follower.id === id);
     const behind = id === leader ? 'leader' : known === undefined ? '–' : count(lastIndex - known.matchIndex);
     const silent = known === undefined ? '' : known.silentMs < SILENT_MS ? 'yes' : `NO, for ${seconds(known.silentMs)}`;
-    return [showText(id), role, showText(address, 100), `${incarnation}`, behind, id === leader ? 'yes' : silent];
+    return [showText(id), role, showAddress(address, 100), `${incarnation}`, behind, id === leader ? 'yes' : silent];
   });
 
   const columns = [

@@ -8,7 +8,7 @@ import { Option } from 'commander';
 import { grouped, listOption } from './command.js';
 import type { Context } from './context.js';
 import { inputError, usageError } from './exit.js';
-import { showText } from './key.js';
+import { showAddress, showText } from './key.js';
 import { readPemFiles } from './pem-files.js';
 import { linesOf } from './secret-file.js';
 
@@ -32,6 +32,11 @@ export const connectionOptionsFor = (protocol: string): Option[] =>
 
 export const TOKEN_VARIABLE = 'DSYS_ADMIN_TOKEN';
 
+const TOKEN_REMEDY = `pass its token with --token-file or ${TOKEN_VARIABLE}`;
+const TOKEN_MISSING = `the server requires a token: ${TOKEN_REMEDY}`;
+const TOKEN_REJECTED = `the server rejected the token: ${TOKEN_REMEDY}`;
+const FORBIDDEN = 'the server refused access (HTTP 403)';
+
 const variableOf = (protocol: string): string => `DSYS_${protocol.toUpperCase()}_URL`;
 
 /** The part of a status that every protocol has. */
@@ -47,6 +52,14 @@ export interface StatusAtLeast {
 export type Found<S extends StatusAtLeast> =
   | { readonly url: string; readonly status: S }
   | { readonly url: string; readonly status: null; readonly problem: string };
+
+/** Summarizes a survey in which a node responded, but refused access. Returns `null` if none did. */
+export function accessProblemOf(found: readonly Found<StatusAtLeast>[]): string | null {
+  const problems = found.flatMap((each) => (each.status === null ? [each.problem] : []));
+  if (problems.includes(TOKEN_MISSING)) return 'the admin API requires a token';
+  if (problems.includes(TOKEN_REJECTED)) return 'the admin API rejected the token';
+  return problems.some((problem) => problem.startsWith(FORBIDDEN)) ? 'the admin API refused access' : null;
+}
 
 /**
  * Timeout in milliseconds after which a node is considered unreachable. It does not apply to requests marked `isSlow`.
@@ -85,7 +98,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
         const scheme = cert === undefined && ca === undefined ? 'http' : 'https';
         const lacksScheme = !each.includes('://') && URL.canParse(`${scheme}://${each}`);
         const example = `${scheme}://${lacksScheme ? each : 'localhost:9101'}`;
-        throw usageError(`${showText(each)} is not a URL`, `Write it with its scheme: ${showText(example, 300)}`);
+        throw usageError(`${showAddress(each)} is not a URL`, `Write it with its scheme: ${showAddress(example, 300)}`);
       }
     }
 
@@ -95,7 +108,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
     this.token = tokenOf(context, tokenFile);
 
     const exposed = this.token === null ? undefined : this.urls.find(isRemotePlaintext);
-    if (exposed !== undefined) context.note(`the token is sent unencrypted to ${showText(exposed, 200)}: use https`);
+    if (exposed !== undefined) context.note(`the token is sent unencrypted to ${showAddress(exposed, 200)}: use https`);
     this.tls = readPemFiles({ cert, key, ca }, []) ?? {};
 
     try {
@@ -114,7 +127,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       urls.map(async (url): Promise<Found<S>> => {
         try {
           const answer = await this.ask(url, 'status');
-          if (answer.httpStatus === 403) throw new Error(`the server refused access (HTTP 403): ${refusalIn(answer)}`);
+          if (answer.httpStatus === 403) throw new Error(`${FORBIDDEN}: ${refusalIn(answer)}`);
 
           const status = answer as unknown as S;
           if (!this.kinds.includes(status.kind)) return { url, status: null, problem: unexpectedKindText(status.kind) };
@@ -206,8 +219,7 @@ export class Operators<S extends StatusAtLeast, A extends object = object> {
       request.on('error', reject).on('response', (response) => {
         if (response.statusCode !== 401) return resolve(response);
         response.destroy();
-        const problem = this.token === null ? 'requires a token' : 'rejected the token';
-        reject(new Error(`the server ${problem}: pass its token with --token-file or ${TOKEN_VARIABLE}`));
+        reject(new Error(this.token === null ? TOKEN_MISSING : TOKEN_REJECTED));
       });
       request.end(body === undefined ? undefined : JSON.stringify(body));
     });

@@ -1,4 +1,5 @@
 /** The output and exit code that all `dsys … status` commands share. */
+import { maskAddress } from '@dsys/codec';
 import type { Context } from './context.js';
 import { EXIT } from './exit.js';
 import { showText } from './key.js';
@@ -43,16 +44,17 @@ export async function reportStatus<S extends Status>(
 ): Promise<(typeof EXIT)['ok' | 'finding']> {
   if (json) {
     for (const each of found) {
-      const { url, status } = each;
+      const { status } = each;
+      const url = maskAddress(each.url);
       await context.writeJson(
-        status === null ? { kind: `dsys-${family}-status`, version: 1, ...each } : { ...status, url },
+        status === null ? { kind: `dsys-${family}-status`, version: 1, ...each, url } : { ...status, url },
       );
     }
   } else {
     const dashes = view.columns.slice(1).map(() => '–');
     const rows = found.map((each) =>
       'problem' in each
-        ? [each.url, ...dashes, each.problem]
+        ? [maskAddress(each.url), ...dashes, each.problem]
         : [...view.row(each.status), healthText(each.status.health)],
     );
     const nodes = table(context, [...view.columns, { title: 'health' }], rows);

@@ -4,7 +4,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { table } from '../../shared/table.js';
 import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
 import { hexOf, writeDocument } from './output.js';
@@ -32,7 +32,7 @@ export const membersCommand: CommandSpec<ConnectionOptions> = {
         return EXIT.ok;
       }
 
-      const urls = (all: readonly string[]): string => showText(all.join(','), 200) || '–';
+      const urls = (all: readonly string[]): string => showAddress(all.join(','), 200) || '–';
       const rows = members.map(({ id, name, isLearner, peerUrls, clientUrls }) => [
         showText(name) || '(not started)',
         hexOf(id),
@@ -71,7 +71,7 @@ export const addMemberCommand: CommandSpec<ConnectionOptions & { readonly learne
       if (member?.name) {
         return report(context, json, 'added', id, `the removal of ${showText(member.name)} was cancelled`);
       }
-      return report(context, json, 'added', id, `member ${hexOf(id)} can now start at ${showText(address!, 300)}`);
+      return report(context, json, 'added', id, `member ${hexOf(id)} can now start at ${showAddress(address!, 300)}`);
     }),
 };
 

@@ -5,7 +5,7 @@ import { Option } from 'commander';
 import { grouped, integerOption, listOption } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { checkSingleMember } from '../../shared/member-text.js';
 import { TOKEN_VARIABLE } from '../../shared/operators.js';
 import { readPemFiles } from '../../shared/pem-files.js';
@@ -267,7 +267,10 @@ function addressesOf(items: readonly string[]): Record<string, string> {
     checkSingleMember(item, 'comma');
     const [, id, address] = /^(.+)=(?:https?:\/\/)?([^=]+)$/.exec(item) ?? [];
     if (id === undefined || address === undefined) {
-      throw usageError(`${showText(item)} is not of the form ID=HOST:PORT`, 'Write --members n1=10.0.0.1:2380,n2=….');
+      throw usageError(
+        `${showAddress(item)} is not of the form ID=HOST:PORT`,
+        'Write --members n1=10.0.0.1:2380,n2=….',
+      );
     }
     if (addresses.has(id)) throw usageError(`--members lists ${showText(id)} twice`);
     addresses.set(id, address);

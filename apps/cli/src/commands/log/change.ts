@@ -6,7 +6,7 @@ import { type CommandSpec, integerOption } from '../../shared/command.js';
 import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import type { Reached } from '../../shared/log-nodes.js';
 import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { shellWord } from '../../shared/shell-word.js';
@@ -127,7 +127,7 @@ export const replaceCommandOf = (family: LogFamily): CommandSpec<ChangeOptions> 
         if (memberOf(spec!, 1).id === id) checkDiskIsGone(id, status);
         return joined.length > 0 ? members.remove([id!]) : members.replace(id!, spec!);
       },
-      { question: `Replace ${showText(id!)} by ${showText(spec!)}?` },
+      { question: `Replace ${showText(id!)} by ${showAddress(spec!)}?` },
     ),
 });
 

@@ -1,4 +1,4 @@
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import type { Member, Members } from './target.js';
 
 /** The members' ids: `n1, n2, n3`. */
@@ -7,7 +7,7 @@ export const namesOf = (members: readonly Member[]): string =>
 
 /** Describes a member: `n1 at 10.0.0.1:7000, disk 2`. The first disk is not mentioned. */
 export function memberText({ id, incarnation, address }: Member): string {
-  const where = address === '' ? '' : ` at ${showText(address, 100)}`;
+  const where = address === '' ? '' : ` at ${showAddress(address, 100)}`;
   return `${showText(id)}${where}${incarnation === 1 ? '' : `, disk ${incarnation}`}`;
 }
 

@@ -4,7 +4,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
 import type { Answered, LogFamily, MemberState } from './family.js';
@@ -107,7 +107,7 @@ async function request(
   const retry = 'It is safe to run the command again.';
   const answer = await operators.ask(url, route, body, { isSlow: true }).catch((error: unknown) => {
     context.throwIfStopped();
-    throw inputError(`${showText(url, 200)} did not respond (${reasonOf(error)})`, retry);
+    throw inputError(`${showAddress(url, 200)} did not respond (${reasonOf(error)})`, retry);
   });
   if (answer.httpStatus === 200) return answer;
   if (answer.outcome === 'unknown') throw inputError('the request may or may not have taken effect', retry);

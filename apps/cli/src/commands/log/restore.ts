@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import { fromBackup } from '../../shared/backup-file.js';
 import { type CommandSpec, grouped } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showText, withMaskedAddresses } from '../../shared/key.js';
 import { byteSize, count } from '../../shared/table.js';
 import { facts } from './facts.js';
 import type { LogFamily } from './family.js';
@@ -91,7 +91,9 @@ export const restoreCommandOf = (
     const { from, voters, holds, said, kind = family.kind, node } = restored;
 
     if (json) {
-      await context.writeJson({ kind: `dsys-${kind}-restored`, version: 1, folder, cluster, id, from, ...said });
+      await context.writeJson(
+        withMaskedAddresses({ kind: `dsys-${kind}-restored`, version: 1, folder, cluster, id, from, ...said }),
+      );
       return EXIT.ok;
     }
 

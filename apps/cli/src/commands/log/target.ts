@@ -5,7 +5,7 @@
 
 import { advertisedAddress } from '@dsys/raft';
 import { usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { checkSingleMember } from '../../shared/member-text.js';
 import { shellWord } from '../../shared/shell-word.js';
 
@@ -27,7 +27,7 @@ export function memberOf(text: string, incarnation: number): Member {
   checkSingleMember(text, 'space');
   const at = text.lastIndexOf('=');
   if (at < 1 || at === text.length - 1) {
-    throw usageError(`${showText(text)} is not of the form ID=ADDRESS`, 'Write ID=ADDRESS: n4=10.0.0.4:7000.');
+    throw usageError(`${showAddress(text)} is not of the form ID=ADDRESS`, 'Write ID=ADDRESS: n4=10.0.0.4:7000.');
   }
   return { id: text.slice(0, at), address: advertisedAddress(text.slice(at + 1)), incarnation };
 }

@@ -4,6 +4,7 @@ import { hasSafetyMark } from '@dsys/raft/driver';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
+import { withMaskedAddresses } from '../../shared/key.js';
 import { safetyMarkText } from '../log/safety-mark.js';
 import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.js';
 import type { ClosedRecords } from '../wal/closed-log.js';
@@ -38,7 +39,7 @@ export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {
     const check = options.checkSnapshot && checkSnapshot(context, callEntries);
 
     if (options.json) {
-      await context.writeJson({ ...said, safetyMark, ...check?.json });
+      await context.writeJson(withMaskedAddresses({ ...said, safetyMark, ...check?.json }));
     } else {
       const markText = safetyMark ? safetyMarkText(context, 'paxos') : '';
       await context.write(text + markText + (check?.text ?? ''));

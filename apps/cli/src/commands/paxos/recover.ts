@@ -3,7 +3,7 @@ import { recoverLog } from '@dsys/paxos/driver';
 import type { CommandSpec } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showText, withMaskedAddresses } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
 import { namesOf } from '../log/members-text.js';
 import { writeNodeDisk } from '../log/new-folder.js';
@@ -65,7 +65,7 @@ export const recoverCommand: CommandSpec<RecoverOptions> = {
     if (json) {
       const kept = { index: state.consecutiveIndex };
       const summary = { folder: into, cluster, from, kept, newlyChosen: newlyChosen(state), wasDamaged, acceptDamage };
-      await context.writeJson({ kind: 'dsys-multi-paxos-recovered', version: 1, ...summary });
+      await context.writeJson(withMaskedAddresses({ kind: 'dsys-multi-paxos-recovered', version: 1, ...summary }));
     } else {
       await context.write(nextStepsText(into, 'MultiPaxosNode'));
     }

@@ -3,7 +3,13 @@ import type { CasOperatorStatus, LogOperatorStatus, OperatorStatus } from '@dsys
 import type { CommandSpec } from '../../shared/command.js';
 import { usageError } from '../../shared/exit.js';
 import { bestOf } from '../../shared/log-nodes.js';
-import { connectionOptionsFor, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
+import {
+  accessProblemOf,
+  connectionOptionsFor,
+  type Found,
+  type OperatorOptions,
+  Operators,
+} from '../../shared/operators.js';
 import { reportStatus, type View } from '../../shared/status.js';
 import { invitedText } from '../log/invited-text.js';
 import { decisionView } from './decision-view.js';
@@ -54,7 +60,7 @@ function viewOf(found: readonly Found<AnyStatus>[]): View<AnyStatus> {
   switch (kind) {
     case undefined:
       return {
-        head: 'no node can be reached',
+        head: accessProblemOf(found) ?? 'no node can be reached',
         isAgreed: true,
         columns: [{ title: 'node' }],
         row: () => [],

@@ -2,7 +2,13 @@ import type { ReconfigureResult } from '@dsys/pbft';
 import type { OperatorStatus } from '@dsys/pbft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT, inputError } from '../../shared/exit.js';
-import { connectionOptionsFor, type OperatorOptions, Operators, reasonOf } from '../../shared/operators.js';
+import {
+  accessProblemOf,
+  connectionOptionsFor,
+  type OperatorOptions,
+  Operators,
+  reasonOf,
+} from '../../shared/operators.js';
 import { readAs } from './configuration.js';
 
 type Answer = ReconfigureResult | { readonly outcome: 'bad-request'; readonly message: string };
@@ -23,8 +29,11 @@ export const reconfigureCommand: CommandSpec<OperatorOptions> = {
     const approvals = await Promise.all(
       files.map((file) => readAs(context, file, (text) => JSON.parse(text) as unknown)),
     );
-    const url = (await operators.survey()).find(({ status }) => status?.health.live)?.url;
-    if (url === undefined) throw inputError('no replica can be reached', 'Check them with dsys pbft status.');
+    const found = await operators.survey();
+    const url = found.find(({ status }) => status?.health.live)?.url;
+    if (url === undefined) {
+      throw inputError(accessProblemOf(found) ?? 'no replica can be reached', 'Check them with dsys pbft status.');
+    }
 
     const { httpStatus, ...answer } = await operators
       .ask(url, 'reconfigure', { approvals }, { isSlow: true })

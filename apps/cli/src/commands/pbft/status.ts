@@ -1,7 +1,13 @@
 import type { OperatorStatus } from '@dsys/pbft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
+import {
+  accessProblemOf,
+  connectionOptionsFor,
+  type Found,
+  type OperatorOptions,
+  Operators,
+} from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 
@@ -42,7 +48,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
 
 function headOf(found: readonly Found<OperatorStatus>[]): string {
   const [first] = reachedOf(found);
-  if (first === undefined) return 'no replica can be reached';
+  if (first === undefined) return accessProblemOf(found) ?? 'no replica can be reached';
   const epoch = first.epoch > 0 ? `, epoch ${first.epoch}` : '';
   return `cluster ${showText(first.cluster)}${epoch}: ${first.f} may lie, a decision takes ${first.quorum}`;
 }

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 import type { CommandSpec } from '../../shared/command.js';
 import { unneededYesOption, yesOption } from '../../shared/confirm.js';
 import { usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { connectionOptionsFor } from '../../shared/operators.js';
 import { memberOf } from '../log/target.js';
 import { hasEpoch, idsOf, names, type Status } from './store.js';
@@ -123,7 +123,7 @@ export const replaceNodeCommand: CommandSpec<LossOptions> = {
         const nodes = [...without(base, [id!, added.id]), added];
         return { nodes, added: [added.id], removed: [id!], lost: options.lost ? [id!] : [] };
       },
-      `Replace ${showText(id!)} by ${showText(spec!)}?`,
+      `Replace ${showText(id!)} by ${showAddress(spec!)}?`,
     ),
 };
 

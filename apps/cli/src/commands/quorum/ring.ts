@@ -1,6 +1,6 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showAddress, showText } from '../../shared/key.js';
 import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
 import { table } from '../../shared/table.js';
 import { hasEpoch, idsOf, isChanging, latestOf, StoreOperators } from './store.js';
@@ -42,7 +42,7 @@ export const ringCommand: CommandSpec<OperatorOptions> = {
     const rows = [...ring.members, ...joining].map(({ id, zone = '–', weight = 1, address = '–', url = '–' }) => {
       const ifKept = ring.nodes.includes(id) ? 'stays' : 'joins';
       const place = ring.lost.includes(id) ? 'lost' : idsOf(target).includes(id) ? ifKept : 'leaves';
-      return [showText(id), showText(zone), `${weight}`, showText(address, 100), showText(url, 100), place];
+      return [showText(id), showText(zone), `${weight}`, showAddress(address, 100), showAddress(url, 100), place];
     });
     const columns = [
       { title: 'node' },

@@ -1,6 +1,6 @@
 import type { CommandSpec } from '../../shared/command.js';
 import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type Found, type OperatorOptions } from '../../shared/operators.js';
+import { accessProblemOf, connectionOptionsFor, type Found, type OperatorOptions } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 import { noMajorityError } from './majority.js';
@@ -45,7 +45,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
 
 function headOf(found: readonly Found<Status>[]): string {
   const status = membersOf(found)[0]?.status;
-  if (status === undefined) return 'no node of a store can be reached';
+  if (status === undefined) return accessProblemOf(found) ?? 'no node of a store can be reached';
   const next = isChanging(status) ? `, to be ${names(idsOf(status.ring.targetMembers))}` : '';
   return `store ${showText(status.cluster)}: ${names(status.ring.nodes)}${next}`;
 }

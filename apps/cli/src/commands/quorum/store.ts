@@ -5,7 +5,7 @@ import type { OperatorStatus } from '@dsys/quorum/operator';
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
+import { accessProblemOf, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
 import { shellWord } from '../../shared/shell-word.js';
 
 /** The response to a membership change or a new prefix. */
@@ -86,6 +86,8 @@ export async function latestOf(
   const [latest] = membersOf(found);
   if (latest !== undefined) return { ...latest, found };
   const why = found.map((each) => `${each.url}: ${each.status === null ? each.problem : each.status.ring.membership}`);
+  const refusal = accessProblemOf(found);
+  if (refusal !== null) throw inputError(`${refusal}: ${why.join('; ')}`);
   throw inputError(`no node of the store answers: ${why.join('; ')}`, 'Pass other nodes with --url.');
 }
 

@@ -3,7 +3,7 @@ import { callEntriesAfterSnapshot } from '@dsys/raft/service';
 import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showText, withMaskedAddresses } from '../../shared/key.js';
 import { byteSize, count, plural } from '../../shared/table.js';
 import { facts } from '../log/facts.js';
 import { membershipLines } from '../log/members-text.js';
@@ -36,7 +36,7 @@ export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {
       options.checkSnapshot && checkSnapshot(context, isIntact ? callEntriesAfterSnapshot(disk.records) : undefined);
 
     if (options.json) {
-      await context.writeJson({ ...diskJson(disk), safetyMark, ...check?.json });
+      await context.writeJson(withMaskedAddresses({ ...diskJson(disk), safetyMark, ...check?.json }));
     } else {
       const markText = safetyMark ? safetyMarkText(context, 'raft') : '';
       await context.write(overview(context, folder!, disk) + markText + (check?.text ?? ''));

@@ -4,7 +4,7 @@ import { type CommandSpec, integerOption } from '../../shared/command.js';
 import { confirm, yesOption } from '../../shared/confirm.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
+import { showText, withMaskedAddresses } from '../../shared/key.js';
 import { count } from '../../shared/table.js';
 import { namesOf } from '../log/members-text.js';
 import { writeNodeDisk } from '../log/new-folder.js';
@@ -74,7 +74,7 @@ export const recoverCommand: CommandSpec<RaftRecoverOptions> = {
 
     if (json) {
       const summary = { folder: into, cluster, from, kept, newlyCommitted, wasDamaged, acceptDamage };
-      await context.writeJson({ kind: 'dsys-raft-recovered', version: 1, ...summary });
+      await context.writeJson(withMaskedAddresses({ kind: 'dsys-raft-recovered', version: 1, ...summary }));
     } else {
       await context.write(`${nextStepsText(into, 'RaftNode')}${KV_RECOVERY_STEPS}\n`);
     }

@@ -1,6 +1,7 @@
 import type { OperatorStatus } from '@dsys/raft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { showText } from '../../shared/key.js';
+import { accessProblemOf } from '../../shared/operators.js';
 import { reportStatus } from '../../shared/status.js';
 import { count } from '../../shared/table.js';
 import { invitedText } from '../log/invited-text.js';
@@ -50,7 +51,7 @@ export const statusCommand: CommandSpec<OperatorOptions> = {
 
 function headOf(found: readonly Found[]): string {
   const best = mostUpToDate(found);
-  if (best === null) return 'no node can be reached';
+  if (best === null) return accessProblemOf(found) ?? 'no node can be reached';
   const { leader, members, cluster } = best;
   const { voters, learners } = members;
   const size = `${voters.length} voter${voters.length === 1 ? '' : 's'}${learners.length === 0 ? '' : `, ${learners.length} learning`}`;
