@@ -506,6 +506,9 @@ importers:
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1
+      edn-data:
+        specifier: 'catalog:'
+        version: 1.2.2
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2

@@ -83,7 +83,7 @@ describe('dsys check', () => {
     expect(html).not.toMatch(/https?:|<link|src=/);
     expect(html.match(/<svg/g)).toHaveLength(2);
     expect(html).toContain('takes effect as number 2');
-    expect(html).toContain('After “put 1” one copy of x is 1; that is not what “get → null” of process 2 got');
+    expect(html).toContain('After “put 1”, the state of x is 1. The result of “get → null” of process 2 contradicts');
   });
 
   testWith([POSIX], '--html escapes markup in a file name', async () => {
@@ -220,7 +220,7 @@ describe('a long counterexample', () => {
     const { out } = await check(twoHolders, '--html', '-');
     expect(out.length).toBeLessThan(20_000);
     expect(out).toMatch(
-      /After 391 other operations, .{0,200} is held by 2; that is not what “acquire” of process 3 got/,
+      /After 391 other operations, .{0,200} is held by 2\. The result of “acquire” of process 3 contradicts/,
     );
   });
 
@@ -230,6 +230,6 @@ describe('a long counterexample', () => {
     const { out } = await check(call(1, 'acquire') + all('invoke') + all('ok'), '--html', '-');
     expect(out.length).toBeLessThan(20_000);
     expect(out).toContain('process 1  acquire');
-    expect(out).toContain('and 390 other operations got');
+    expect(out).toContain('and 390 other operations contradict');
   });
 });

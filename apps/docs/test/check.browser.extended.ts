@@ -1,7 +1,8 @@
 /** *Check a history*, by mouse and by keyboard, in the built site. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, type Site, textOf, visit } from './browser.js';
+import { axe } from './axe.js';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
 
 const PATH = 'demos/check/index.html';
 
@@ -51,16 +52,36 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     await close();
   });
 
-  test('a pasted history is drawn, and invalid input reports the error position', async () => {
-    const { page, close } = await openPage(site);
+  test('only the verdict on the pasted history is shown, or none if it is refused', async () => {
+    const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
     await visit(page, site.url + PATH);
-    const lines = ['invoke', 'ok'].map((type) => JSON.stringify({ process: 'p', type, f: 'dequeue', value: 7 }));
-    await page.fill('textarea', lines.join('\n'));
-    await page.getByRole('button', { name: 'Check it' }).click();
-    expect(await textOf(page, '.check-verdict')).toContain('At the beginning one copy is empty');
-    await page.fill('textarea', `${lines[0]}\nnonsense`);
-    await page.getByRole('button', { name: 'Check it' }).click();
-    expect(await textOf(page, '.kit-error')).toContain('line 2: not JSON');
+    const load = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter');
+    async function check(...operations: (readonly [process: unknown, f: string, value: unknown])[]): Promise<string> {
+      const lines = operations.flatMap(([process, f, value]) =>
+        ['invoke', 'ok'].map((type) =>
+          JSON.stringify({ process, type, f, value: type === 'invoke' && f === 'read' ? null : value }),
+        ),
+      );
+      await page.fill('textarea', lines.join('\n'));
+      await load('Check it');
+      expect(await page.locator('.check-verdict').count()).toBe(1);
+      expect(await overflow(page)).toBeLessThanOrEqual(0);
+      return textOf(page, '.check-verdict');
+    }
+
+    expect(await check([2, 'write', 1], [2, 'write', 2], [1, 'read', 1])).toContain('“read → 1” of client 1');
+    const writes = Array.from({ length: 80 }, (_, i) => [0, 'write', i + 1] as const);
+    expect(await check(...writes)).toContain('Linearizable.');
+    expect(await textOf(page, '.kit')).not.toMatch(/not linearizable/i);
+    expect(await check(...writes, ['p', 'read', 80], ['p', 'read', 5])).toContain('“read → 5” of process p');
+    expect(await textOf(page, '[data-verdict=monotonic-reads]')).toContain('broken');
+    expect(await axe(page, 'main')).toEqual([]);
+
+    expect(await check([1, 'write', 1], [null, 'read', 1])).toMatch(/Not checked.\s+line 3/);
+    expect(await page.locator('[data-verdict]').count()).toBe(0);
+    await load('stale read');
+    expect(await textOf(page, '.check-verdict')).toContain('Not linearizable');
+    expect(await textOf(page, '.kit-now')).not.toContain('Your history');
     await close();
   });
 });

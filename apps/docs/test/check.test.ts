@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { testOf } from '../demos/check/code.js';
 import { type Action, checkDemo } from '../demos/check/demo.js';
 import { EXAMPLES } from '../demos/check/examples.js';
-import { importHistory } from '../demos/check/import.js';
+import { type EditableHistory, importHistory, type JudgedHistory } from '../demos/check/import.js';
 import { kindOf } from '../demos/check/models.js';
 import { ndjsonOf, type Packed, packed } from '../demos/check/operation.js';
 import { checkBoard, lines, timeLineOf } from '../demos/check/results.js';
@@ -30,7 +30,8 @@ function change(example: string, id: number, fields: object): Action {
   return { type: 'change', id, operation: packed({ ...was, ...fields }) };
 }
 
-const verdictsOf = (example: string): (boolean | null)[] => lines(play(load(example)).state).map(({ holds }) => holds);
+const verdictsOf = (example: string): (boolean | null)[] =>
+  lines(checkBoard(play(load(example)).state)).map(({ holds }) => holds);
 
 describe('check a history', () => {
   test('the examples match their descriptions', () => {
@@ -56,8 +57,8 @@ describe('check a history', () => {
         [0, 'read', null, null, read, 'ok', 9, 11],
       ],
     });
-    expect(lines(play(smaller(1)).state).map(({ holds }) => holds)).toEqual([true, true, true, true]);
-    expect(lines(play(smaller(2)).state).map(({ holds }) => holds)).toEqual([false, false, null, null]);
+    expect(lines(checkBoard(play(smaller(1)).state)).map(({ holds }) => holds)).toEqual([true, true, true, true]);
+    expect(lines(checkBoard(play(smaller(2)).state)).map(({ holds }) => holds)).toEqual([false, false, null, null]);
   });
 
   test('moving one edge makes the late read legal', () => {
@@ -123,33 +124,75 @@ describe('histories in and out', () => {
       const text = ndjsonOf(state.drawn);
       const verdict = checkBoard(state).linear.verdict;
       expect(linearizable(parseHistory(text), kindOf(kind).model).verdict).toBe(verdict);
-      const { operations } = importHistory(text, kindOf(kind));
+      const { operations } = importHistory(text, kindOf(kind)) as EditableHistory;
       expect(checkBoard(play({ type: 'bring', kind, operations }).state).linear.verdict).toBe(verdict);
     }
   });
 
-  test('of a long history the contradiction alone is drawn', () => {
-    const events = Array.from({ length: 100 }, (_, i) => [
-      { process: i % 5, type: 'invoke', f: 'write', value: i },
-      { process: i % 5, type: 'ok', f: 'write', value: i },
-    ]).flat();
-    const wrong = ['invoke', 'ok'].map((type) => ({ process: 9, type, f: 'read', value: type === 'ok' ? 3 : null }));
-    const text = [...events, ...wrong].map((event) => JSON.stringify(event)).join('\n');
-    const { operations, note } = importHistory(text, kindOf('register'));
-    expect(note).toBe(
-      `101 operations: not linearizable. The picture shows the ${operations.length} that contradict each other.`,
-    );
-    expect(operations.length).toBeLessThan(10);
-    expect(() => importHistory(events.map((event) => JSON.stringify(event)).join('\n'), kindOf('register'))).toThrow(
-      /^100 operations: linearizable\./,
-    );
+  const done = (process: unknown, f: string, value: unknown, key?: string): object[] => [
+    { process, type: 'invoke', f, key, value: f === 'read' ? null : value },
+    { process, type: 'ok', f, key, value },
+  ];
+  const ndjson = (...events: object[][]): string =>
+    events
+      .flat()
+      .map((event) => JSON.stringify(event))
+      .join('\n');
+  const imported = (text: string) => importHistory(text, kindOf('register'));
+  const judged = (text: string) => imported(text) as JudgedHistory;
+  const writes = (count: number): object[] => Array.from({ length: count }, (_, i) => done(1, 'write', i + 1)).flat();
+
+  test('processes keep their numbers on the board and in the export', () => {
+    const { operations } = imported(
+      ndjson(done(2, 'write', 1), done(2, 'write', 2), done(1, 'read', 1)),
+    ) as EditableHistory;
+    const { state } = play({ type: 'bring', kind: 'register', operations });
+    expect(checkBoard(state).linear).toMatchObject({ witness: { refused: [{ process: 1 }] } });
+    expect(operationsOf(parseHistory(ndjsonOf(state.drawn))).map(({ process }) => process)).toEqual([2, 2, 1]);
   });
 
-  test('a client that continues without a response is drawn in another lane', () => {
-    const text = ['invoke', 'info', 'invoke', 'ok']
-      .map((type, i) => JSON.stringify({ process: 1, type, f: 'write', value: i }))
-      .join('\n');
-    expect(importHistory(text, kindOf('register')).operations.map(([client]) => client)).toEqual([0, 1]);
+  test.each<[string, { process?: unknown; value?: unknown; key?: string; before?: object[] }]>([
+    ['a UUID', { value: '123e4567-e89b-12d3-a456-426614174000' }],
+    ['an object', { value: { a: [1] } }],
+    ['a long key', { key: 'k'.repeat(27) }],
+    ['process 0', { process: 0 }],
+    ['a named process', { process: 'reader' }],
+    ['13 processes', { before: Array.from({ length: 13 }, (_, i) => done(i + 1, 'read', null)).flat() }],
+    ['a nemesis', { before: [{ process: 'nemesis', type: 'info', f: 'start' }] }],
+    ['80 operations', { before: writes(80) }],
+  ])('a history with %s gets its verdict, which blames the right process', (_, given) => {
+    const { process = 3, value = 100, key, before = [] } = given;
+    const verdictAfter = (read: unknown) =>
+      judged(ndjson(before, done(2, 'write', value, key), done(process, 'read', read, key))).verdicts.linear;
+    expect(verdictAfter(value).verdict).toBe('ok');
+    expect(verdictAfter(null)).toMatchObject({ witness: { refused: [{ process }] } });
+  });
+
+  test('of a long history only the counterexample is drawn, but every guarantee is checked on all of it', () => {
+    const { verdicts, timeLine, note } = judged(ndjson(writes(76), done(2, 'read', 76), done(2, 'read', 5)));
+    expect(lines(verdicts).map(({ holds }) => holds)).toEqual([false, false, true, false]);
+    expect(timeLine!.bars.length).toBeLessThan(10);
+    expect(note).toMatch(/78 operations.*only the counterexample/);
+    expect(judged(ndjson(writes(80)))).toMatchObject({ timeLine: null, note: expect.stringContaining('too large') });
+  });
+
+  test('a process that continues without a response is drawn in another lane with its name', () => {
+    const events = ['invoke', 'info', 'invoke', 'ok'].map((type, i) => ({ process: 1, type, f: 'write', value: i }));
+    expect(judged(ndjson(events)).timeLine!.lanes).toEqual(['process 1', 'process 1']);
+  });
+
+  test('a JSON array and EDN are read like NDJSON', () => {
+    const expected = imported(ndjson(done(1, 'write', 3)));
+    expect(imported(JSON.stringify(done(1, 'write', 3)))).toEqual(expected);
+    expect(
+      imported('{:process 1 :type :invoke :f :write :value 3}\n{:process 1 :type :ok :f :write :value 3}'),
+    ).toEqual(expected);
+  });
+
+  test('an error names its line, counted from 1, and the event if the line has several', () => {
+    const events = [...done(1, 'write', 3), { process: 1, type: 'ok', f: 'write' }];
+    expect(imported(`\n${ndjson(events)}`)).toMatchObject({ reason: expect.stringMatching(/^line 4: process 1 has/) });
+    expect(imported(JSON.stringify(events))).toMatchObject({ reason: expect.stringMatching(/^line 1, event 3: /) });
   });
 
   test('the test that is given has the same events', () => {

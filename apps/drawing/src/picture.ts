@@ -1,4 +1,4 @@
-/** Converts operations and a verdict into a timeline and a one-sentence summary. */
+/** Converts operations and a verdict into a timeline and a summary. */
 import type { Model, Operation, Verdict } from '@dsys/check';
 import { callText, listed, valueText } from './labels.js';
 import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.js';
@@ -39,7 +39,7 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
     for (const [i, { operation }] of shown.entries()) points.set(operation.id, { at: times[i]!, nth: i + 1 });
 
     copies.push({
-      name: key === '' ? 'one copy' : `copy of ${key.length > 7 ? `${key.slice(0, 6)}…` : key}`,
+      name: key === '' ? 'state' : `key ${key.length > 7 ? `${key.slice(0, 6)}…` : key}`,
       initial: stateText(model, model.init),
       states: shown.map((_, i) => ({ at: times[i]!, nth: i + 1, text: states[i]! })),
       isStuck: verdict?.verdict === 'illegal',
@@ -63,7 +63,7 @@ function unnamed({ length }: readonly Operation[]): string[] {
   return count > 0 ? [`${count.toLocaleString('en-US')} other operation${count === 1 ? '' : 's'}`] : [];
 }
 
-/** One sentence for a verdict. `nameOf` names a process. */
+/** Explains a verdict. `nameOf` names a process. */
 export function verdictSentence(
   verdict: Verdict,
   model: Model<unknown>,
@@ -72,30 +72,28 @@ export function verdictSentence(
   switch (verdict.verdict) {
     case 'ok': {
       const count = [...verdict.order.values()].reduce((sum, order) => sum + order.length, 0);
-      if (count === 0) return 'Nothing was done, which one copy could have done too.';
-      return 'One copy could have given all of these answers, each operation taking effect between its call and its answer.';
+      if (count === 0) return 'The history has no operations.';
+      return 'One order of the operations explains all results, and each takes effect between its call and its response.';
     }
     case 'unknown':
-      return 'Undecided: the search was given up before it had tried every order.';
+      return 'The search reached its step limit before it had tried every order.';
     case 'illegal': {
       const { prefix, refused, key, operations } = verdict.witness;
       const quoted = (each: Operation): string => `“${callText({ ...each, key: '' })}”`;
       const describe = (each: Operation): string => `${quoted(each)} of ${nameOf(each.process)}`;
       const held = statesOf(model, prefix).at(-1) ?? stateText(model, model.init);
-      const object = key === '' ? 'one copy' : `one copy of ${key}`;
+      const object = key === '' ? 'the state' : `the state of ${key}`;
       const before =
         prefix.length === 0
-          ? `At the beginning ${object} is ${held}`
-          : `After ${listed([...unnamed(prefix), ...prefix.slice(-MAX_NAMED).map(quoted)])} ${object} is ${held}`;
-      const next =
-        refused.length === 1
-          ? 'so it can’t come next, and by its time nothing else can'
-          : 'so none of them can come next, and by their times nothing else can';
+          ? `Initially, ${object} is ${held}`
+          : `After ${listed([...unnamed(prefix), ...prefix.slice(-MAX_NAMED).map(quoted)])}, ${object} is ${held}`;
       if (refused.length === 0) {
-        return `These ${operations.length} operations have no order that gives all their answers.`;
+        return `No order of these ${operations.length} operations explains all their results.`;
       }
       const blamed = listed([...refused.slice(0, MAX_NAMED).map(describe), ...unnamed(refused)]);
-      return `${before}; that is not what ${blamed} got, ${next}.`;
+      const results =
+        refused.length === 1 ? `The result of ${blamed} contradicts` : `The results of ${blamed} contradict`;
+      return `${before}. ${results} that state. No other order that the operations’ times allow explains all results.`;
     }
   }
 }

@@ -4,7 +4,7 @@
  *
  *     client 1   ├──①────┤                      write 1
  *     client 2        ├────────②───┤            read → 1
- *     one copy ──────①─────────②──────────
+ *        state ──────①─────────②──────────
  */
 import { type Shape, shape } from './shape.js';
 

@@ -29,7 +29,7 @@ describe('a linearizable history', () => {
       expect(point!.at).toBeLessThan(end!);
     }
     expect(points[0]!.at).toBeLessThan(points[1]!.at);
-    expect(copies).toMatchObject([{ name: 'one copy', initial: 'null', states: [{ text: '1' }, { text: '1' }] }]);
+    expect(copies).toMatchObject([{ name: 'state', initial: 'null', states: [{ text: '1' }, { text: '1' }] }]);
   });
 
   test('keeps each key apart', () => {
@@ -37,7 +37,7 @@ describe('a linearizable history', () => {
       [event(1, 'invoke', 'put', 1, 'x'), event(2, 'invoke', 'put', 2, 'y'), event(1, 'ok', 'put', 1, 'x')],
       keyValue,
     );
-    expect(copies.map(({ name }) => name)).toEqual(['copy of x', 'copy of y']);
+    expect(copies.map(({ name }) => name)).toEqual(['key x', 'key y']);
   });
 
   test('shows whether a pending operation must have taken effect', () => {
@@ -55,10 +55,10 @@ describe('a counterexample', () => {
     expect(copies[0]).toMatchObject({ isStuck: true, states: [{ text: '1' }, { text: '1' }] });
   });
 
-  test('is summarized in one sentence', () => {
+  test('is summarized with the state and the result that contradicts it', () => {
     const { verdict } = pictured(stale, register);
     expect(verdictSentence(verdict, register, (process) => `client ${process}`)).toBe(
-      'After “write 1” and “read → 1” one copy is 1; that is not what “read → null” of client 2 got, so it can’t come next, and by its time nothing else can.',
+      'After “write 1” and “read → 1”, the state is 1. The result of “read → null” of client 2 contradicts that state. No other order that the operations’ times allow explains all results.',
     );
   });
 
@@ -67,7 +67,7 @@ describe('a counterexample', () => {
       [1, 2].flatMap((who) => [event(who, 'invoke', 'acquire'), event(who, 'ok', 'acquire', true)]),
       lock,
     );
-    expect(verdictSentence(verdict, lock)).toContain('After “acquire” one copy is held by');
+    expect(verdictSentence(verdict, lock)).toContain('After “acquire”, the state is held by');
   });
 });
 

@@ -12,9 +12,12 @@ import { testOf } from './code.js';
 import { checkDemo } from './demo.js';
 import Editor from './Editor.vue';
 import { EXAMPLES } from './examples.js';
+import { type ImportedHistory, importHistory, type JudgedHistory, type RefusedHistory } from './import.js';
 import { freshOperation, KINDS, kindOf } from './models.js';
+import OwnHistory from './OwnHistory.vue';
 import { checkDrawn, type Drawn, MAX_CLIENTS, packed } from './operation.js';
-import { checkBoard, linearSentence, lines, timeLineOf } from './results.js';
+import { checkBoard, clientName, lines, timeLineOf } from './results.js';
+import VerdictBanner from './VerdictBanner.vue';
 import Verdicts from './Verdicts.vue';
 
 const demo = shallowRef(checkDemo);
@@ -30,13 +33,24 @@ const board = computed(() => {
   return { ...state.value, drawn: state.value.drawn.map((each) => (each.id === changed.id ? changed : each)) };
 });
 const timeLine = computed(() => timeLineOf(board.value, MAX_CLIENTS));
-const verdict = computed(() => checkBoard(board.value).linear.verdict);
+const verdicts = computed(() => checkBoard(board.value));
 const chosen = computed(() => board.value.drawn.find(({ id }) => id === selected.value));
-const code = computed(() => testOf(state.value));
+/** The reader's history, if it is shown instead of the board. */
+const own = shallowRef<JudgedHistory | RefusedHistory | null>(null);
+const ownKind = computed(() => (own.value?.type === 'judged' ? own.value.kind : kind.value));
+const caption = computed(() => {
+  if (own.value === null) return undefined;
+  return own.value.type === 'judged' ? own.value.note : 'Your history could not be checked.';
+});
+const code = computed(() =>
+  own.value === null ? testOf(state.value) : `npx --no -- dsys check --model ${ownKind.value.id} history.ndjson`,
+);
+const result = ref<HTMLElement>();
 const boardBox = ref<InstanceType<typeof Board>>();
 const editor = ref<InstanceType<typeof Editor>>();
 
 watch(state, () => (trial.value = null));
+watch(run.history, () => (own.value = null), { flush: 'sync' });
 // Another example, or an imported history, uses the same IDs for other operations.
 watch(state, (now, before) => {
   if (now.example !== before.example || run.action.value?.type === 'bring') selected.value = null;
@@ -88,6 +102,19 @@ function remove(id: number): void {
   if (next) void nextTick(() => boardBox.value?.focusOn(next.id));
 }
 
+async function show(imported: ImportedHistory): Promise<void> {
+  run.errorMessage.value = '';
+  if (imported.type === 'editable') {
+    run.act({ type: 'bring', kind: imported.kind.id, operations: imported.operations });
+    if (run.errorMessage.value !== '') own.value = { type: 'refused', reason: run.errorMessage.value };
+  } else {
+    own.value = imported;
+  }
+
+  await nextTick();
+  result.value!.querySelector('.check-verdict')!.scrollIntoView({ block: 'center' });
+}
+
 function load(example: string): void {
   selected.value = null;
   run.act({ type: 'load', example });
@@ -95,7 +122,14 @@ function load(example: string): void {
 </script>
 
 <template>
-  <DemoFrame :demo="demo" :run="run" :code="code">
+  <DemoFrame
+    :demo="demo"
+    :run="run"
+    :code="code"
+    :caption="caption"
+    :position="own ? 'Your history' : undefined"
+    :link-note="own ? 'This history is not in it.' : ''"
+  >
     <div class="check-choose">
       <fieldset class="kit-choices">
         <legend>Model</legend>
@@ -103,7 +137,7 @@ function load(example: string): void {
           ><input
             type="radio"
             name="check-kind"
-            :checked="each.id === kind.id"
+            :checked="each.id === ownKind.id"
             @change="run.act({ type: 'kind', kind: each.id })"
           />{{ each.title }}</label
         >
@@ -115,7 +149,7 @@ function load(example: string): void {
           :key="id"
           type="button"
           class="kit-button small"
-          :class="{ primary: state.example === id }"
+          :class="{ primary: !own && state.example === id }"
           @click="load(id)"
           >{{
             title
@@ -125,51 +159,55 @@ function load(example: string): void {
       </div>
     </div>
 
-    <p class="check-verdict" :class="verdict" aria-live="off">
-      <span aria-hidden="true">{{ { ok: '✓', illegal: '✕', unknown: '?' }[verdict] }}</span>
-      <strong>{{ { ok: 'Linearizable.', illegal: 'Not linearizable.', unknown: 'Undecided.' }[verdict] }}</strong>
-      {{ linearSentence(board) }}
-    </p>
+    <div ref="result">
+      <OwnHistory v-if="own" :history="own" />
+      <VerdictBanner v-else :verdict="verdicts.linear" :model="kind.model" :name-of="clientName" />
+    </div>
 
-    <Board
-      ref="boardBox"
-      :time-line="timeLine"
-      :drawn="board.drawn"
-      :selected="selected"
-      @select="selected = $event"
-      @try="tryOut"
-      @commit="commit"
-      @add="add"
-      @remove="remove"
-      @edit="editor?.focus()"
-    />
-    <p class="kit-quiet check-how">
-      Drag a bar to move it, its ends to stretch it, along a free lane to draw one (on a phone: tap). Keyboard:
-      <kbd>Tab</kbd> to a bar, <kbd>←</kbd> <kbd>→</kbd> <kbd>↑</kbd> <kbd>↓</kbd> move it, with <kbd>Shift</kbd> its
-      end, with <kbd>Ctrl</kbd> its beginning, <kbd>Enter</kbd> edits, <kbd>Delete</kbd> deletes. Bars that touch
-      overlap.
-    </p>
-    <div class="check-below">
-      <Editor
-        v-if="chosen"
-        ref="editor"
-        :kind="kind"
-        :operation="chosen"
-        @change="apply"
-        @remove="remove(chosen.id)"
-        @refuse="run.errorMessage.value = $event"
+    <p v-if="own" class="check-below"
+      ><button type="button" class="kit-button" @click="own = null">Back to the board</button></p
+    >
+    <template v-else>
+      <Board
+        ref="boardBox"
+        :time-line="timeLine"
+        :drawn="board.drawn"
+        :selected="selected"
+        @select="selected = $event"
+        @try="tryOut"
+        @commit="commit"
+        @add="add"
+        @remove="remove"
+        @edit="editor?.focus()"
       />
-      <p v-else class="kit-quiet check-editor">Select a bar to edit its operation.</p>
-      <button type="button" class="kit-button" @click="addSomewhere">Add an operation</button>
-    </div>
+      <p class="kit-quiet check-how">
+        Drag a bar to move it, its ends to stretch it, along a free lane to draw one (on a phone: tap). Keyboard:
+        <kbd>Tab</kbd> to a bar, <kbd>←</kbd> <kbd>→</kbd> <kbd>↑</kbd> <kbd>↓</kbd> move it, with <kbd>Shift</kbd> its
+        end, with <kbd>Ctrl</kbd> its beginning, <kbd>Enter</kbd> edits, <kbd>Delete</kbd> deletes. Bars that touch
+        overlap.
+      </p>
+      <div class="check-below">
+        <Editor
+          v-if="chosen"
+          ref="editor"
+          :kind="kind"
+          :operation="chosen"
+          @change="apply"
+          @remove="remove(chosen.id)"
+          @refuse="run.errorMessage.value = $event"
+        />
+        <p v-else class="kit-quiet check-editor">Select a bar to edit its operation.</p>
+        <button type="button" class="kit-button" @click="addSomewhere">Add an operation</button>
+      </div>
 
-    <div class="kit-two check-parts">
-      <section aria-labelledby="check-verdicts">
-        <h2 id="check-verdicts" class="kit-h">Consistency checks</h2>
-        <Verdicts :lines="lines(board)" />
-      </section>
-      <GoalList :goals="demo.goals" :run="run" />
-    </div>
-    <ImportExport :run="run" />
+      <div class="kit-two check-parts">
+        <section aria-labelledby="check-verdicts">
+          <h2 id="check-verdicts" class="kit-h">Consistency checks</h2>
+          <Verdicts :lines="lines(verdicts)" />
+        </section>
+        <GoalList :goals="demo.goals" :run="run" />
+      </div>
+    </template>
+    <ImportExport :drawn="own ? null : state.drawn" @open="show(importHistory($event, kind))" @refuse="show" />
   </DemoFrame>
 </template>

@@ -53,7 +53,6 @@ defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
       <input
         type="text"
         size="4"
-        maxlength="24"
         :value="operation.key ?? ''"
         autocomplete="off"
         autocapitalize="off"
@@ -66,7 +65,6 @@ defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
       <input
         type="text"
         size="4"
-        maxlength="26"
         :value="valueText(operation.input)"
         autocomplete="off"
         autocapitalize="off"
@@ -80,7 +78,6 @@ defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
         <input
           type="text"
           size="3"
-          maxlength="26"
           :value="valueText(pair[0])"
           autocomplete="off"
           autocapitalize="off"
@@ -93,7 +90,6 @@ defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
         <input
           type="text"
           size="3"
-          maxlength="26"
           :value="valueText(pair[1])"
           autocomplete="off"
           autocapitalize="off"
@@ -116,7 +112,6 @@ defineExpose({ focus: () => nextTick(() => first.value?.focus()) });
       <input
         type="text"
         size="4"
-        maxlength="26"
         :value="valueText(operation.output)"
         autocomplete="off"
         autocapitalize="off"

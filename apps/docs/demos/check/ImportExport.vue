@@ -1,38 +1,27 @@
 <script setup lang="ts">
 /** A history of one's own in, and this one out. Nothing leaves the page. */
-import { ref, watch } from 'vue';
+import { ref } from 'vue';
 import CopyButton from '../kit/CopyButton.vue';
-import type { CheckRun } from './demo.js';
-import { importHistory, MAX_BYTES } from './import.js';
-import { kindOf } from './models.js';
-import { ndjsonOf } from './operation.js';
+import { takeLongPaste } from '../kit/paste.js';
+import { MAX_BYTES, type RefusedHistory, TOO_LARGE } from './import.js';
+import { type Drawn, ndjsonOf } from './operation.js';
 
-const props = defineProps<{ run: CheckRun }>();
+/** `drawn` is null while the board is hidden. */
+const props = defineProps<{ drawn: readonly Drawn[] | null }>();
+const emit = defineEmits<{ open: [text: string]; refuse: [history: RefusedHistory] }>();
 const text = ref('');
-const note = ref('');
 const over = ref(false);
-watch(props.run.resetCount, () => (note.value = ''));
 
-function open(history: string): void {
-  note.value = '';
-  try {
-    const imported = importHistory(history, kindOf(props.run.state.value.kind));
-    props.run.act({ type: 'bring', kind: imported.kind, operations: imported.operations });
-    note.value = imported.note;
-    text.value = '';
-  } catch (error) {
-    props.run.errorMessage.value = error instanceof Error ? error.message : String(error);
-  }
+function openPasted(pasted: string): void {
+  text.value = '';
+  emit('open', pasted);
 }
 
 async function openFile(file: File | undefined): Promise<void> {
   over.value = false;
   if (!file) return;
-  if (file.size > MAX_BYTES) {
-    props.run.errorMessage.value = 'More than 16 MB: let the command dsys check read it.';
-    return;
-  }
-  open(await file.text());
+  if (file.size > MAX_BYTES) emit('refuse', TOO_LARGE);
+  else emit('open', await file.text());
 }
 
 function onFile(event: Event): void {
@@ -42,7 +31,7 @@ function onFile(event: Event): void {
 }
 
 function save(): void {
-  const url = URL.createObjectURL(new Blob([ndjsonOf(props.run.state.value.drawn)], { type: 'application/x-ndjson' }));
+  const url = URL.createObjectURL(new Blob([ndjsonOf(props.drawn!)], { type: 'application/x-ndjson' }));
   const link = document.createElement('a');
   link.href = url;
   link.download = 'history.ndjson';
@@ -54,7 +43,7 @@ function save(): void {
 <template>
   <section class="kit-part" aria-labelledby="check-bring">
     <h2 id="check-bring" class="kit-h"
-      >Your own history <small>one JSON event per line, as <code>dsys check</code> and Jepsen write it</small></h2
+      >Your own history <small>NDJSON, or Jepsen’s JSON or EDN, as <code>dsys check</code> reads them</small></h2
     >
     <div
       class="check-bring"
@@ -68,6 +57,7 @@ function save(): void {
         <textarea
           v-model="text"
           rows="4"
+          @paste="takeLongPaste($event, openPasted)"
           autocomplete="off"
           autocapitalize="off"
           spellcheck="false"
@@ -76,12 +66,13 @@ function save(): void {
         ></textarea>
       </label>
       <p class="check-buttons">
-        <button type="button" class="kit-button" :disabled="text.trim() === ''" @click="open(text)">Check it</button>
+        <button type="button" class="kit-button" :disabled="text.trim() === ''" @click="emit('open', text)"
+          >Check it</button
+        >
         <label class="kit-button check-file"><input type="file" @change="onFile" /><span>Choose a file</span></label>
-        <button type="button" class="kit-button" @click="save">Save this one as ndjson</button>
-        <CopyButton :text="() => ndjsonOf(run.state.value.drawn)" label="Copy this one as ndjson" />
+        <button v-if="drawn" type="button" class="kit-button" @click="save">Save this one as ndjson</button>
+        <CopyButton v-if="drawn" :text="() => ndjsonOf(drawn!)" label="Copy this one as ndjson" />
       </p>
-      <p v-if="note" role="status">{{ note }}</p>
     </div>
   </section>
 </template>

@@ -163,12 +163,15 @@ function label(action: Action): string {
     case 'clear':
       return 'clear';
     case 'bring':
-      return 'brought';
+      return 'your history';
   }
 }
 
 const isOk = (board: Board): boolean => checkBoard(board).linear.verdict === 'ok';
 const isIllegal = (board: Board): boolean => checkBoard(board).linear.verdict === 'illegal';
+
+/** Whether the reader edited a bar, as opposed to opening a whole history. */
+const isDrawing = ({ type }: Action): boolean => type === 'add' || type === 'change' || type === 'delete';
 
 function goals(): readonly Goal<Action, State>[] {
   return [
@@ -199,7 +202,7 @@ function goals(): readonly Goal<Action, State>[] {
       title: 'Draw an operation that has no response but must have taken effect.',
       hint: 'Remove the response of a write whose value was read.',
       reachedBy(_before, action, after) {
-        if (action.type === 'load') return false;
+        if (!isDrawing(action)) return false;
         const { linear, operations } = checkBoard(after);
         if (linear.verdict !== 'ok') return false;
         return operations.some(({ operation, drawn }) => {
@@ -217,10 +220,7 @@ function goals(): readonly Goal<Action, State>[] {
       title: 'Draw a history that is sequentially consistent and not linearizable.',
       hint: 'Sequential consistency allows stale reads if each client’s own order is kept. Start with an empty board, or change an example.',
       reachedBy: (_before, action, after) =>
-        action.type !== 'load' &&
-        action.type !== 'kind' &&
-        isIllegal(after) &&
-        checkBoard(after).sequential.verdict === 'ok',
+        isDrawing(action) && isIllegal(after) && checkBoard(after).sequential?.verdict === 'ok',
     },
   ];
 }

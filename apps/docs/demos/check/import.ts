@@ -1,94 +1,176 @@
-/** Histories from elsewhere: lines of JSON, as `dsys check` and Jepsen write them. */
-import { type HistoryEvent, linearizable, type Operation, operationsOf, parseHistory } from '@dsys/check';
-import { counted, number } from '../kit/format.js';
+/**
+ * Reads the reader's own history as `dsys check` does, and judges all of it. The limits of the board and of the picture
+ * decide only what is drawn.
+ */
+import { HistoryError, linearizable, type Operation, operationsOf, type Verdict } from '@dsys/check';
+import { type FileEvent, HistoryReader, pictureOf, type ReadHistory, type TimeLine } from '@dsys/drawing';
+import { parseEDNString } from 'edn-data';
+import { counted } from '../kit/format.js';
 import { KINDS, type Kind, knowsAll } from './models.js';
-import {
-  checkDrawn,
-  type Drawn,
-  MAX_CLIENTS,
-  MAX_OPERATIONS,
-  type Packed,
-  packed,
-  readPacked,
-  readValue,
-  unpacked,
-} from './operation.js';
+import { checkDrawn, MAX_CLIENTS, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.js';
+import { checkWeakerModels, type Verdicts } from './results.js';
 
-/** The history that was read from a text. */
-export interface ImportedHistory {
-  readonly kind: string;
+/** A history that the board can hold unchanged, so that the reader can edit it. */
+export interface EditableHistory {
+  readonly type: 'editable';
+  readonly kind: Kind;
   readonly operations: readonly Packed[];
-  /** A sentence on what is missing; '' when all of it is drawn. */
+}
+
+export interface JudgedHistory {
+  readonly type: 'judged';
+  readonly kind: Kind;
+  readonly verdicts: Verdicts;
+  /** The whole history or its counterexample, or null if neither fits. */
+  readonly timeLine: TimeLine | null;
+  /** Sentences on what was judged, and what is drawn. */
   readonly note: string;
 }
 
-export const MAX_BYTES = 16 * 2 ** 20;
-const STEPS = 3_000_000;
+export interface RefusedHistory {
+  readonly type: 'refused';
+  readonly reason: string;
+}
 
-/**
- * Reads a history. A history too long to be drawn is judged, and of a contradiction those operations are drawn that make it
- * up. Throws `RangeError` and `HistoryError` with sentences for the reader.
- */
+export type ImportedHistory = EditableHistory | JudgedHistory | RefusedHistory;
+
+export const MAX_BYTES = 16 * 2 ** 20;
+export const TOO_LARGE: RefusedHistory = { type: 'refused', reason: 'It has more than 16 MiB. Run dsys check on it.' };
+const STEPS = { steps: 3_000_000, explainSteps: 100_000 };
+const MAX_PICTURED_PROCESSES = 30;
+
+/** @param preferred - The model to use if it supports all operations. */
 export function importHistory(text: string, preferred: Kind): ImportedHistory {
-  if (text.length > MAX_BYTES) throw new RangeError('More than 16 MB: let the command `dsys check` read it.');
-  const events = parseHistory(text);
-  const operations = operationsOf(events);
-  if (operations.length === 0) throw new RangeError('There is no operation in it.');
+  if (text.length > MAX_BYTES) return TOO_LARGE;
+
+  let history: ReadHistory | undefined;
+  try {
+    history = read(text);
+    return judge(history, preferred);
+  } catch (error) {
+    const { message } = error as Error;
+    const isAboutEvents = error instanceof HistoryError && history !== undefined;
+    return { type: 'refused', reason: isAboutEvents ? withLines(message, history!.listed) : message };
+  }
+}
+
+function read(text: string): ReadHistory {
+  const reader = new HistoryReader({ parseEdn: parseEDNString });
+  for (const [i, line] of text.split(/\r?\n/).entries()) {
+    if (line.trim() !== '') reader.add(line, i + 1);
+  }
+  return reader.end();
+}
+
+/** Replaces the event indexes in a message, which count from 0, with places that the reader can find. */
+const withLines = (message: string, events: readonly FileEvent[]): string =>
+  message.replace(/(?<=^| at )event (\d+)/g, (_, index: string) => {
+    const event = events[Number(index)]!;
+    const sameLine = events.filter(({ line }) => line === event.line);
+    return `line ${event.line}${sameLine.length > 1 ? `, event ${sameLine.indexOf(event) + 1}` : ''}`;
+  });
+
+function judge(history: ReadHistory, preferred: Kind): ImportedHistory {
+  const operations = operationsOf(history.listed);
+  if (operations.length === 0) throw new RangeError('It has no operation of a client that may have taken effect.');
+
   const kind = [preferred, ...KINDS].find((each) => knowsAll(each, operations));
   if (kind === undefined) {
     const names = [...new Set(operations.map(({ f }) => f))].slice(0, 6).join(', ');
-    throw new RangeError(`No model supports all of these operations: ${names}.`);
+    throw new RangeError(`No model of this page has all of these operations: ${names}. dsys check has more models.`);
   }
-  if (operations.length <= MAX_OPERATIONS) return { kind: kind.id, operations: place(operations), note: '' };
-  return excerpt(events, operations, kind);
+
+  const linear = linearizableInBothOrders(history, kind);
+  const isAsWritten = history.nemesisEvents === 0 && !history.isIndependent && history.byTime === undefined;
+  const hasFailed = history.listed.some(({ type }) => type === 'fail');
+  const editable = isAsWritten && !hasFailed ? onBoard(operations) : null;
+  if (editable !== null) return { type: 'editable', kind, operations: editable };
+
+  const counterexample = linear.verdict === 'illegal' ? linear.witness.operations : undefined;
+  const pictured = [operations, counterexample].find((each) => each !== undefined && fitsPicture(each));
+  const notes = [
+    `Your history has ${counted(operations.length, 'operation')}, and was checked with the model “${kind.title}”.`,
+    history.nemesisEvents > 0 &&
+      `${counted(history.nemesisEvents, 'nemesis event was', 'nemesis events were')} ignored.`,
+    hasFailed && 'Failed operations are left out.',
+    history.isIndependent && 'Values were read as the [key value] pairs of jepsen.independent.',
+    pictured === undefined && 'It is too large to draw.',
+    pictured !== undefined && pictured !== operations && 'The picture shows only the counterexample.',
+  ];
+  return {
+    type: 'judged',
+    kind,
+    verdicts: { linear, ...checkWeakerModels(history.listed, kind, linear) },
+    timeLine: pictured === undefined ? null : timeLineOf(pictured, linear, kind),
+    note: notes.filter(Boolean).join(' '),
+  };
 }
 
-function excerpt(events: readonly HistoryEvent[], operations: readonly Operation[], kind: Kind): ImportedHistory {
-  const verdict = linearizable(events, kind.model, { steps: STEPS });
-  const size = counted(operations.length, 'operation');
-  if (verdict.verdict !== 'illegal') {
-    const summary = verdict.verdict === 'ok' ? 'linearizable' : `undecided after ${number(STEPS)} steps`;
-    throw new RangeError(`${size}: ${summary}. The drawing limit is ${MAX_OPERATIONS}, so nothing is drawn.`);
-  }
-  const { witness } = verdict;
-  if (witness.operations.length > MAX_OPERATIONS)
+/** If the times are out of order, a history passes only if it does so in the order of its times too. */
+function linearizableInBothOrders({ listed, byTime }: ReadHistory, { model }: Kind): Verdict {
+  const verdict = linearizable(listed, model, STEPS);
+  if (byTime === undefined || verdict.verdict !== 'ok') return verdict;
+
+  const other = linearizable(byTime, model, STEPS);
+  if (other.verdict === 'illegal') {
     throw new RangeError(
-      `${size}: not linearizable. The contradiction takes ${witness.operations.length}, too many to draw.`,
+      'It is linearizable in the order of its lines, but not in the order of its times. Sort the events by time, or remove the times.',
     );
-  const note = `${size}: not linearizable. The picture shows the ${witness.operations.length} that contradict each other.`;
-  return { kind: kind.id, operations: place(witness.operations), note };
+  }
+  return other.verdict === 'ok' ? verdict : other;
 }
 
-/** Times become small numbers in the same order, processes lanes. */
-function place(operations: readonly Operation[]): Packed[] {
-  const times = [...new Set(operations.flatMap(({ start, end }) => [start, end]))]
+const processesOf = (operations: readonly Operation[]): Operation['process'][] =>
+  [...new Set(operations.map(({ process }) => process))].sort((a, b) =>
+    String(a).localeCompare(String(b), 'en', { numeric: true }),
+  );
+
+const fitsPicture = (operations: readonly Operation[]): boolean =>
+  operations.length <= MAX_OPERATIONS && processesOf(operations).length <= MAX_PICTURED_PROCESSES;
+
+/** Maps the event indexes of these operations to small times in the same order. */
+function timesOf(operations: readonly Operation[]): Map<number, number> {
+  const indexes = operations
+    .flatMap(({ start, end }) => [start, end])
     .filter(Number.isFinite)
     .sort((a, b) => a - b);
-  const stretch = times.length <= 30 ? 2 : 1;
-  const at = new Map(times.map((time, i) => [time, 1 + i * stretch]));
-  const lanes = new Map<string | number, number>();
-  let next = 0;
-  const placed = operations.map((each): Packed => {
-    const { process, f, key, input, output, start, end } = each;
-    const lane = lanes.get(process) ?? next++;
-    lanes.set(process, lane);
-    if (lane >= MAX_CLIENTS) throw new RangeError(`The limit is ${MAX_CLIENTS} clients.`);
-    const isOpen = !Number.isFinite(end);
-    // A client that continues without a response moves to another lane.
-    if (isOpen) lanes.delete(process);
-    const from = at.get(start)!;
-    const drawn: Omit<Drawn, 'id'> = {
-      client: lane,
-      f,
-      key: key === '' ? null : key,
-      input: readValue(input),
-      output: isOpen ? null : readValue(output),
-      answer: isOpen ? 'info' : 'ok',
-      start: from,
-      end: isOpen ? from + 4 : at.get(end)!,
-    };
-    return readPacked(packed(drawn));
-  });
-  checkDrawn(placed.map((each, id) => unpacked(id, each)));
-  return placed;
+  const stretch = indexes.length <= 30 ? 2 : 1;
+  return new Map(indexes.map((index, i) => [index, 1 + i * stretch]));
+}
+
+/** Returns the operations as bars, or null if the board would have to change a process, a key or a value. */
+function onBoard(operations: readonly Operation[]): Packed[] | null {
+  const hasLane = ({ process }: Operation): boolean =>
+    typeof process === 'number' && Number.isInteger(process) && process >= 1 && process <= MAX_CLIENTS;
+  if (operations.length > MAX_OPERATIONS || !operations.every(hasLane)) return null;
+
+  const times = timesOf(operations);
+  try {
+    const bars = operations.map(({ process, f, key, input, output, start, end }) => {
+      const from = times.get(start)!;
+      const answer = times.has(end) ? 'ok' : 'info';
+      return readPacked([Number(process) - 1, f, key || null, input, output, answer, from, times.get(end) ?? from + 4]);
+    });
+    checkDrawn(bars.map((bar, id) => unpacked(id, bar)));
+    return bars;
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
+}
+
+/** Gives each process a lane. An operation without a response stays open, so its process continues in another. */
+function timeLineOf(operations: readonly Operation[], verdict: Verdict, { model }: Kind): TimeLine {
+  const times = timesOf(operations);
+  const lanes: string[] = [];
+  const placed = processesOf(operations).flatMap((process) =>
+    operations
+      .filter((each) => each.process === process)
+      .map((operation, i, own) => {
+        if (i === 0 || !times.has(own[i - 1]!.end)) lanes.push(`process ${process}`);
+        const [from, to] = [times.get(operation.start)!, times.get(operation.end) ?? null];
+        return { operation, id: String(operation.id), lane: lanes.length - 1, from, to };
+      }),
+  );
+  return pictureOf({ placed, lanes, horizon: Math.max(...times.values()) + 4, verdict, model });
 }

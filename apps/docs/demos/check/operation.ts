@@ -81,7 +81,7 @@ export function readPacked(value: unknown): Packed {
 
 function textOf(what: string, value: unknown): string {
   if (typeof value !== 'string' || value.length > MAX_TEXT)
-    throw new RangeError(`${what} is a text of at most ${MAX_TEXT} letters.`);
+    throw new RangeError(`${what} is a text of at most ${MAX_TEXT} characters.`);
   return value;
 }
 

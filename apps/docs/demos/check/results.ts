@@ -1,6 +1,7 @@
 /** The verdicts on what is drawn, by `@dsys/check`. */
 
 import {
+  type HistoryEvent,
   linearizable,
   type Operation,
   operationsOf,
@@ -10,9 +11,9 @@ import {
   sessionGuarantees,
   type Verdict,
 } from '@dsys/check';
-import { type Bar, callText, listed, pictureOf, type TimeLine, verdictSentence } from '@dsys/drawing';
+import { type Bar, callText, listed, pictureOf, type TimeLine } from '@dsys/drawing';
 import { plural } from '../kit/format.js';
-import { kindOf } from './models.js';
+import { type Kind, kindOf } from './models.js';
 import { type Drawn, eventsOf } from './operation.js';
 
 /** The drawing, and the history that it belongs to. */
@@ -21,18 +22,24 @@ export interface Board {
   readonly drawn: readonly Drawn[];
 }
 
-export interface CheckResult {
+export interface Verdicts {
   readonly linear: Verdict;
-  readonly sequential: SequentialVerdict;
-  /** Null where what is read are no versions. */
+  /** Null if the history is linearizable, which implies sequential consistency. */
+  readonly sequential: SequentialVerdict | null;
+  /** Null unless the values are version numbers. */
   readonly breaches: readonly SessionViolation[] | null;
+}
+
+export interface CheckResult extends Verdicts {
   /** With the bar that each is. */
   readonly operations: readonly { readonly operation: Operation; readonly drawn: Drawn }[];
 }
 
-/** Enough for any hand-drawn history. For larger pasted histories, the page reports that the check gave up. */
+/** Enough for any hand-drawn history. */
 const LINEAR_STEPS = 400_000;
 const SEQUENTIAL_STEPS = 100_000;
+/** A step of the sequential search copies one entry per process, key and open operation. This limits their total. */
+const SEQUENTIAL_ENTRIES = 1_000_000;
 
 const known = new WeakMap<readonly Drawn[], Map<string, CheckResult>>();
 
@@ -45,32 +52,50 @@ export function checkBoard({ kind, drawn }: Board): CheckResult {
   return found;
 }
 
-function runChecks({ kind, drawn }: Board): CheckResult {
-  const { model, hasVersions } = kindOf(kind);
-  const { events, ids } = eventsOf(drawn);
-  const byId = new Map(drawn.map((each) => [each.id, each]));
-  const sequential = sequentiallyConsistent(events, model, { steps: SEQUENTIAL_STEPS });
-  // A client that observes a single order has both guarantees, regardless of the values written.
-  const breaches = sequential.verdict === 'ok' ? [] : writesVersions(drawn) ? sessionGuarantees(events) : null;
+function runChecks(board: Board): CheckResult {
+  const kind = kindOf(board.kind);
+  const { events, ids } = eventsOf(board.drawn);
+  const byId = new Map(board.drawn.map((each) => [each.id, each]));
+  const linear = linearizable(events, kind.model, { steps: LINEAR_STEPS });
   return {
-    linear: linearizable(events, model, { steps: LINEAR_STEPS }),
-    sequential,
-    breaches: hasVersions ? breaches : null,
+    linear,
+    ...checkWeakerModels(events, kind, linear),
     operations: operationsOf(events).map((operation) => ({ operation, drawn: byId.get(ids[operation.start]!)! })),
   };
 }
 
-/** Numbers are versions where each write of a key comes after the one before, and writes more. */
-function writesVersions(drawn: readonly Drawn[]): boolean {
-  const latest = new Map<string | null, Drawn>();
-  return drawn
-    .filter(({ f, answer }) => !/^(read|get)$/.test(f) && answer !== 'fail')
-    .sort((a, b) => a.start - b.start)
+/** Checks sequential consistency and the session guarantees. Each model implies the next. */
+export function checkWeakerModels(
+  events: readonly HistoryEvent[],
+  { model, hasVersions }: Kind,
+  linear: Verdict,
+): Omit<Verdicts, 'linear'> {
+  if (linear.verdict === 'ok') return { sequential: null, breaches: hasVersions ? [] : null };
+
+  const operations = operationsOf(events);
+  const entries =
+    new Set(operations.map(({ process }) => process)).size +
+    new Set(operations.map(({ key }) => key)).size +
+    operations.filter(({ end }) => !Number.isFinite(end)).length;
+  const steps = Math.min(SEQUENTIAL_STEPS, Math.ceil(SEQUENTIAL_ENTRIES / entries));
+  const sequential = sequentiallyConsistent(events, model, { steps });
+
+  if (!hasVersions) return { sequential, breaches: null };
+  if (sequential.verdict === 'ok') return { sequential, breaches: [] };
+  return { sequential, breaches: writesVersions(operations) ? sessionGuarantees(events) : null };
+}
+
+/** Numbers are versions if each write of a key starts after the previous one has ended, and writes a larger number. */
+function writesVersions(operations: readonly Operation[]): boolean {
+  const latest = new Map<string, Operation>();
+  return operations
+    .filter(({ f }) => !/^(read|get)$/.test(f))
     .every((write) => {
       const last = latest.get(write.key);
       latest.set(write.key, write);
-      if (!/^(write|put)$/.test(write.f) || typeof write.input !== 'number') return false;
-      return last === undefined || (last.answer === 'ok' && last.end < write.start && Number(last.input) < write.input);
+      // A read of nothing counts as version 0.
+      if (!/^(write|put)$/.test(write.f) || typeof write.input !== 'number' || write.input < 0) return false;
+      return last === undefined || (last.end < write.start && Number(last.input) < write.input);
     });
 }
 
@@ -120,10 +145,10 @@ function failedBar({ id, client, f, key, input, start, end }: Drawn, clientName:
   };
 }
 
-const clientName = (process: string | number): string => `client ${process}`;
+/** Names a process in a sentence. */
+export type ProcessName = (process: string | number) => string;
 
-export const linearSentence = (board: Board): string =>
-  verdictSentence(checkBoard(board).linear, kindOf(board.kind).model, clientName);
+export const clientName: ProcessName = (process) => `client ${process}`;
 
 const quoted = (operation: Operation): string => `“${callText(operation)}”`;
 
@@ -137,8 +162,7 @@ export interface Line {
 }
 
 /** All verdicts, the strongest first. */
-export function lines(board: Board): Line[] {
-  const { linear, sequential, breaches } = checkBoard(board);
+export function lines({ linear, sequential, breaches }: Verdicts, nameOf: ProcessName = clientName): Line[] {
   const session = (guarantee: SessionViolation['guarantee'], name: string, fine: string): Line => {
     if (breaches === null)
       return {
@@ -154,7 +178,7 @@ export function lines(board: Board): Line[] {
       id: guarantee,
       name,
       holds: false,
-      sentence: `${capital(clientName(later.process))} had ${quoted(earlier)}, and then ${quoted(later)}.`,
+      sentence: `${capital(nameOf(later.process))} read an older value: ${quoted(later)} came after its ${quoted(earlier)}.`,
     };
   };
   return [
@@ -162,8 +186,8 @@ export function lines(board: Board): Line[] {
     {
       id: 'sequential',
       name: 'Sequentially consistent',
-      holds: holds(sequential),
-      sentence: sequentialSentence(sequential),
+      holds: sequential === null || holds(sequential),
+      sentence: sequential === null ? 'Every linearizable history is.' : sequentialSentence(sequential),
     },
     session('read-your-writes', 'Read your writes', 'Every client read its own writes.'),
     session('monotonic-reads', 'Monotonic reads', 'Every client’s reads are monotonic.'),
@@ -173,14 +197,14 @@ export function lines(board: Board): Line[] {
 function linearLine(verdict: Verdict): string {
   switch (verdict.verdict) {
     case 'ok':
-      return 'Each operation has a linearization point, numbered in the picture.';
+      return 'Each operation has a linearization point: an instant at which it takes effect.';
     case 'illegal': {
       const { operations, isMinimal } = verdict.witness;
-      const rest = isMinimal ? '; leave out any one of them, and the rest can' : '';
+      const rest = isMinimal ? ', and each of them is needed for the contradiction' : '';
       return plural(
         operations.length,
-        'The operation drawn boldly can’t be true.',
-        `The ${operations.length} operations drawn boldly can’t all be true${rest}.`,
+        'One operation has an impossible result.',
+        `${operations.length} operations contradict each other${rest}.`,
       );
     }
     case 'unknown':
@@ -194,7 +218,6 @@ const holds = ({ verdict }: Verdict | SequentialVerdict): boolean | null =>
 function sequentialSentence(verdict: SequentialVerdict): string {
   switch (verdict.verdict) {
     case 'ok': {
-      if (verdict.order.length === 0) return 'Nothing was done.';
       const shown = verdict.order.slice(0, 7).map(quoted);
       const more = verdict.order.length - shown.length;
       return `This order preserves each client’s own order: ${listed(more > 0 ? [...shown, `${more} more`] : shown)}.`;

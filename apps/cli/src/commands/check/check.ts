@@ -11,7 +11,7 @@ import {
   register,
   set,
 } from '@dsys/check';
-import { htmlPage, type Section } from '@dsys/drawing';
+import { type FileEvent, htmlPage, type Section } from '@dsys/drawing';
 import { type Command, Option } from 'commander';
 import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
@@ -21,7 +21,6 @@ import { htmlOption, writeHtml } from '../../shared/html.js';
 import { showText } from '../../shared/key.js';
 import { Source } from '../../shared/source.js';
 import { count } from '../../shared/table.js';
-import type { FileEvent } from './jepsen.js';
 import { reportLinearizability } from './linearizability.js';
 import { isJson, readHistory } from './read-history.js';
 import type { Report } from './report.js';

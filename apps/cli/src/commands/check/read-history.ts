@@ -1,22 +1,17 @@
-import { parseEvent } from '@dsys/check';
+import { HistoryReader, type ReadHistory } from '@dsys/drawing';
+import { parseEDNString } from 'edn-data';
 import type { Context } from '../../shared/context.js';
 import { inputError } from '../../shared/exit.js';
 import { HeapBudget } from '../../shared/heap.js';
 import { LineReader } from '../../shared/lines.js';
 import { startProgress } from '../../shared/progress.js';
 import type { Source } from '../../shared/source.js';
-import { ednToJson, isEdn } from './edn.js';
-import { EventSplitter } from './event-splitter.js';
-import { type FileEvent, isIndependent, possibleOrders, withIndependentKeys, withoutNemesis } from './jepsen.js';
 
 const MAX_BYTES = 512 * 2 ** 20;
 /** A client's value may be long, but an endless line must not fill the memory. */
 const MAX_LINE_BYTES = 64 * 2 ** 20;
 /** Heap per value of an event, including the checker's copy. Measured on histories of 100,000 events. */
 const HEAP_BYTES_PER_VALUE = { operations: 56, transactions: 80 };
-
-/** Matches the first line of EDN, of a JSON array and of pretty-printed JSON, but no line of NDJSON. */
-const DOCUMENT_START = /^\s*(?:[[(;#]|\{\s*(?::|$))/;
 
 interface ReadOptions {
   readonly hasTransactions: boolean;
@@ -29,41 +24,28 @@ export async function readHistory(
   context: Context,
   source: Source,
   { hasTransactions, independent }: ReadOptions,
-): Promise<ReturnType<typeof possibleOrders>> {
-  const events: FileEvent[] = [];
+): Promise<ReadHistory> {
   const budget = new HeapBudget(source.name, HEAP_BYTES_PER_VALUE[hasTransactions ? 'transactions' : 'operations']);
-
-  const addJson = (json: string, line: number): void => {
-    budget.addLine(json);
-    events.push(Object.assign(parseEvent(hasTransactions ? withDefaults(json) : json, line), { line }));
-  };
-
-  const splitter = new EventSplitter((text, line) => addJson(isEdn(text) ? ednToJson(text, line) : text, line));
-  let isDocument: boolean | undefined;
-  await forEachLine(context, source, (text, line) => {
-    isDocument ??= DOCUMENT_START.test(text);
-    if (isDocument) {
-      splitter.add(text, line);
-    } else {
-      addJson(text, line);
-    }
+  const reader = new HistoryReader({
+    parseEdn: parseEDNString,
+    independent: hasTransactions ? false : independent,
+    prepare(json) {
+      budget.addLine(json);
+      return hasTransactions ? withDefaults(json) : json;
+    },
   });
+  await forEachLine(context, source, (text, line) => reader.add(text, line));
 
-  splitter.end();
-
-  let history = withoutNemesis(events);
-  if (history.length === 0) {
+  const history = reader.end();
+  if (history.listed.length === 0) {
     throw inputError(
-      `${source.name}: the file contains no events${events.length > 0 ? ' from clients' : ''}`,
+      `${source.name}: the file contains no events${history.nemesisEvents > 0 ? ' from clients' : ''}`,
       'Check that the history was written. At least one event is required.',
     );
   }
 
-  if (!hasTransactions && (independent ?? isIndependent(history, isDocument === true))) {
-    context.note(`${source.name}: values are read as [key value] pairs of jepsen.independent`);
-    history = withIndependentKeys(history);
-  }
-  return isDocument ? possibleOrders(history) : { listed: history };
+  if (history.isIndependent) context.note(`${source.name}: values are read as [key value] pairs of jepsen.independent`);
+  return history;
 }
 
 /** Visits the lines that are not blank. They are not retained, because that would double the memory of a long history. */

@@ -58,11 +58,17 @@ export function withIndependentKeys(history: readonly FileEvent[]): FileEvent[] 
   });
 }
 
+/** A history in the order of its file, and in the order of its times if that differs. */
+export interface Orders {
+  readonly listed: FileEvent[];
+  readonly byTime?: FileEvent[];
+}
+
 /**
  * If the times ever decrease, returns the events in the file's order and in the order of their times, both without times.
  * Real histories have small steps back, so they cannot be refused: 1.1 ms in `data/mutex/bad/etcd.edn` of jepsen-io/knossos.
  */
-export function possibleOrders(history: FileEvent[]): { listed: FileEvent[]; byTime?: FileEvent[] } {
+export function possibleOrders(history: FileEvent[]): Orders {
   const times = history.flatMap(({ time }) => time ?? []);
   if (times.every((time, i) => i === 0 || time >= times[i - 1]!)) return { listed: history };
 

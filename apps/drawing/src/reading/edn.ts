@@ -4,7 +4,6 @@
  *     {:type :invoke, :f :cas, :value [3 4], :process 1}
  */
 import { HistoryError } from '@dsys/check';
-import { parseEDNString } from 'edn-data';
 
 /** The parser's output when keywords, symbols and characters are read as strings. */
 type Edn =
@@ -23,6 +22,12 @@ interface EdnMap {
   map: [Edn, Edn][];
 }
 
+/** `parseEDNString` from `edn-data`. Callers pass it, because the CLI bundles this workspace but no third-party code. */
+export type ParseEdn = (
+  text: string,
+  options: { keywordAs: 'string'; symbolAs: 'string'; charAs: 'string' },
+) => unknown;
+
 const FIELDS: readonly string[] = ['process', 'type', 'f', 'key', 'value', 'time'];
 /** Values are converted recursively. `parseEvent` has the same limit. */
 export const MAX_DEPTH = 1_000;
@@ -31,8 +36,8 @@ export const MAX_DEPTH = 1_000;
 export const isEdn = (event: string): boolean => /^\{[\s,]*[:;#]/.test(event);
 
 /** Converts the text of an EDN map, whose brackets are balanced, to JSON text. */
-export function ednToJson(text: string, line: number): string {
-  const record = parse(text);
+export function ednToJson(text: string, line: number, parseEdn: ParseEdn): string {
+  const record = parse(text, parseEdn);
   if (!isObject(record) || Array.isArray(record) || !('map' in record)) {
     throw new HistoryError('line', line, `invalid EDN: ${text.slice(0, 60)}`);
   }
@@ -41,9 +46,9 @@ export function ednToJson(text: string, line: number): string {
   return JSON.stringify(toJson({ map }, 0, line));
 }
 
-function parse(text: string): Edn {
+function parse(text: string, parseEdn: ParseEdn): Edn {
   try {
-    return parseEDNString(text, { keywordAs: 'string', symbolAs: 'string', charAs: 'string' }) as Edn;
+    return parseEdn(text, { keywordAs: 'string', symbolAs: 'string', charAs: 'string' }) as Edn;
   } catch {
     return null;
   }
