@@ -80,9 +80,16 @@ export function table(className: string, headings: readonly string[], rows: read
   return blocks(`<div class="${className}">`, lines.join('\n'), '</div>');
 }
 
+/** A cell has only one line, so it cannot hold a Markdown list. */
+function htmlList(markdown: string): string {
+  const items = markdown.split(/^- /m).slice(1);
+  return `<ul>${items.map((item) => `<li>${item.trim()}</li>`).join('')}</ul>`;
+}
+
 function tableCell(markdown: string): string {
   return markdown
     .replace(/```.*\n([\s\S]*?)\n```/g, '`$1`')
+    .replace(/(?:^- .*(?:\n +\S.*)*\n?)+/gm, htmlList)
     .replace(/\s+/g, ' ')
     .replace(/(?<!\\)\|/g, '\\|')
     .trim();

@@ -1,9 +1,9 @@
 /** Renders the fields of options, results and other data types as tables, with one row per field. */
-import { Comment, ReflectionType, type SomeType, UnionType } from 'typedoc';
+import { Comment, ReflectionType, type SomeType, TypeParameterReflection, UnionType } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
 import { blocks, descriptionOf, fieldNotes, table } from './comments.js';
 import { codeSpan } from './declarations.js';
-import { type Field, instantiated } from './fields.js';
+import { type Field, instantiated, type TypeArguments } from './fields.js';
 import { commentOf } from './symbols.js';
 
 /** If a table would repeat more rows of the same page than this, it only names those fields. */
@@ -50,7 +50,9 @@ export class FieldTables {
     const { property, isRequired, typeArguments } = field;
     const { context } = this;
     const { name, type = property.getSignature?.type ?? new ReflectionType(property) } = property;
-    const code = instantiated(isRequired ? type : withoutUndefined(type), typeArguments);
+    const declared = isRequired ? type : withoutUndefined(type);
+    const constraint = kind === 'Option' ? constraintOf(declared, typeArguments) : undefined;
+    const code = constraint?.code ?? instantiated(declared, typeArguments);
     const requirement = kind === 'Option' ? requirementOf(field).replace('required', required) : '';
     const title =
       kind === 'Option'
@@ -61,7 +63,7 @@ export class FieldTables {
     const description = [descriptionOf(context, commentOf(property), hidden), ...fieldNotes(context, type)];
     return [
       title,
-      codeSpan(context, property, code, [...typeArguments.values()]),
+      codeSpan(context, property, code, [...typeArguments.values(), ...(constraint ? [constraint.type] : [])]),
       description.filter(Boolean).join('<br>'),
     ];
   }
@@ -78,6 +80,34 @@ function rankOf(option: Field): number {
   if (option.isRequired) return 0;
   return requirementOf(option) ? 1 : 2;
 }
+
+/** A type parameter alone tells a reader nothing, so an option shows what its value must be. */
+function constraintOf(type: SomeType, typeArguments: TypeArguments): { code: string; type: SomeType } | undefined {
+  const parameterOf = (part: SomeType): TypeParameterReflection | undefined => {
+    const given = typeArguments.get(String(part)) ?? part;
+    const target = given.type === 'reference' ? given.reflection : undefined;
+    return target instanceof TypeParameterReflection ? target : undefined;
+  };
+
+  const parts = partsOf(type);
+  if (!parts.some(parameterOf)) return undefined;
+
+  // `ThisType` constrains no value.
+  const [only, ...others] = parts
+    .flatMap((part) => {
+      const parameter = parameterOf(part);
+      if (parameter === undefined) return [part];
+      return parameter.type === undefined ? [] : partsOf(parameter.type);
+    })
+    .filter((part) => !(part.type === 'reference' && part.name === 'ThisType'));
+  if (only === undefined || others.length > 0) return undefined;
+  return {
+    code: `${parts.map(parameterOf).find(Boolean)!.name} extends ${instantiated(only, typeArguments)}`,
+    type: only,
+  };
+}
+
+const partsOf = (type: SomeType): SomeType[] => (type.type === 'intersection' ? type.types.flatMap(partsOf) : [type]);
 
 function withoutUndefined(type: SomeType): SomeType {
   if (type.type !== 'union') return type;

@@ -12,6 +12,7 @@ import {
 import { describe, expect, test } from 'vitest';
 import { withCodeLinks } from '../.vitepress/code-links.js';
 import { withoutDeclarations } from '../build/ambient-declarations.js';
+import { table } from '../build/comments.js';
 import { undocumentedCodes } from '../build/error-codes.js';
 import { exportKey, withOwnImports } from '../build/imports.js';
 import { highlighted } from '../build/listings.js';
@@ -128,4 +129,11 @@ test('related methods move to the first of them, and serialization comes last', 
       .map(({ name }) => name)
       .join(' '),
   ).toBe('of with without other toBytes toJSON');
+});
+
+test('a list in a table cell stays a list', () => {
+  const cell = 'Messages:\n\n- `a`: one\n  line.\n- `b`: two.\n\nDefault: none';
+  expect(table('fields', ['Description'], [[cell]])).toContain(
+    '| Messages: <ul><li>`a`: one line.</li><li>`b`: two.</li></ul> Default: none |',
+  );
 });

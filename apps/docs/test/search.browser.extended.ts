@@ -34,6 +34,7 @@ const TERMS = {
 };
 
 const OTHER_TERMS = {
+  'default election timeout': /300 to 600 ms/,
   RequestVote: /candidate/i,
   'split brain': /leader/i,
   'fencing token': /lock/i,

@@ -171,9 +171,11 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
   }
 
   /**
-   * Combines two filters into their union, by adding all keys of another filter with the same parameters. Throws
-   * `BloomError` (`unlike-filters`).
+   * Combines two filters into their union, by adding all keys of another filter to this one. It changes this filter in
+   * place, and leaves the other as it is. To keep both, write `filter.clone().merge(other)`.
    *
+   * @returns This filter.
+   * @throws BloomError `unlike-filters` if the layout, the number of bits or the number of hashes differs.
    * @example
    * ```ts
    * import { BloomFilter } from '@dsys/bloom';
