@@ -2,7 +2,9 @@
  * Activates a code block when the reader presses one of its buttons, has a draft of it, or opens a link to it. The rest
  * of the runner loads only then.
  */
+
 import { onContentUpdated } from 'vitepress';
+import { isRepeatedClick } from '../demos/kit/click.js';
 import type { CodeBlock } from './code-block.js';
 import { DAMAGED_LINK, hasProgram, readFragment } from './link.js';
 import { draftKey, load } from './storage.js';
@@ -27,7 +29,9 @@ async function activate(bar: HTMLElement, use?: (block: CodeBlock) => void): Pro
   use?.(blocks.get(bar)!);
 }
 
-function onClick({ target }: MouseEvent): void {
+function onClick(event: MouseEvent): void {
+  const { target } = event;
+  if (isRepeatedClick(event)) return;
   if (!(target instanceof HTMLElement && target.matches('.run-bar > [data-action]'))) return;
   void activate(target.parentElement!, (block) => {
     if (target.dataset['action'] === 'run') block.runOrStop();

@@ -15,7 +15,9 @@ describeWith([CHROMIUM], 'CAP, in a browser', () => {
     await visitWithoutTime(page, `${site.url}demos/cap/index.html`);
     await pressPlay(page);
     expect(await textOf(page, '.kit-event')).toBe('Event 5 of 5');
-    expect(await textOf(page, '.cap-answers tfoot')).toMatch(/C a read was stale.*A a client had no answer/s);
+    expect(await textOf(page, '.cap-answers tfoot')).toMatch(
+      /Consistency\s+a read was stale.*Availability\s+a client had no answer/s,
+    );
     expect(await page.locator('.cap-answers .broken').allInnerTexts()).toEqual(['✗ 1, stale', '✗ no answer']);
 
     await page.getByRole('slider', { name: 'R, the copies' }).press('ArrowRight');

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { BloomFilter } from '@dsys/bloom';
 import { readParquetBloomFilter } from '@dsys/bloom/parquet';
+import { ConservativeCountMin, CountMinSketch } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
@@ -170,4 +171,22 @@ describe('input that is not a sketch', () => {
       ),
     );
   });
+});
+
+test.each([
+  ['an exact HyperLogLog', HyperLogLog.create(), 5],
+  ['a sparse HyperLogLog', HyperLogLog.create(), 1_500],
+  ['a dense HyperLogLog', HyperLogLog.create({ precision: 8 }), 1_500],
+  ['a count-min sketch', CountMinSketch.create({ width: 64, depth: 3 }), 5],
+  ['a conservative count-min sketch', ConservativeCountMin.create({ width: 64, depth: 3 }), 5],
+])('%s of our own is described, and its parts cover every byte', (_, sketch, count) => {
+  sketch.addMany(Array.from({ length: count }, (_, i) => `key:${i}`));
+  const bytes = sketch.toBytes();
+  const explained = explain(bytes);
+  expect(explained.count.estimate / count).toBeCloseTo(1, 0);
+  expect(explained.ask('key:3')).not.toContain('never');
+  expect([0, ...explained.parts.map(({ to }) => to)]).toEqual([
+    ...explained.parts.map(({ from }) => from),
+    bytes.length,
+  ]);
 });

@@ -3,7 +3,7 @@ import { coreSystem, coresOf, lasso } from '@dsys/theorems';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/flp/code.js';
 import { flpDemo, rules } from '../demos/flp/demo.js';
-import type { Action, State } from '../demos/flp/state.js';
+import { type Action, nextMessage, type State } from '../demos/flp/state.js';
 import { canonicalize, decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS } from '../demos/flp/system.js';
 import { player } from './played.js';
 
@@ -106,4 +106,15 @@ test('a link that holds anything else is refused, and so is a message that isnâ€
   expect(() => play({ type: 'deliver', from: 'x', to: 'A' })).toThrow('No message is in flight from x to A.');
   const over = playOn(under('a leader'));
   expect(() => flpDemo.step(over.state, { type: 'deliver', from: 'A', to: 'x' })).toThrow('They have decided');
+});
+
+test('choosing an assumption after the decision does not reach the goal', () => {
+  let { state } = play();
+  const actions: Action[] = [];
+  while (decisionIn(state.net) === null) {
+    const { from, to } = nextMessage(state)!;
+    actions.push({ type: 'deliver', from, to });
+    state = flpDemo.step(state, actions.at(-1)!);
+  }
+  expect(play(...actions, under('a pause')).reached).toEqual([]);
 });

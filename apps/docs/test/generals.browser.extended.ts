@@ -29,7 +29,8 @@ describeWith([CHROMIUM], 'the generals, in a browser', () => {
     await page.focus('input[name=generals-nodes]:checked');
     await page.keyboard.press('ArrowLeft');
     for (const key of 'fff') await page.keyboard.press(key);
-    expect(await textOf(page, '.kit-sentence')).toContain('The traitors have won.');
+    expect(await textOf(page, '.kit-sentence')).toContain('1 traitor requires 4 generals, not 3.');
+    expect(await page.locator('.generals-role').first().textContent()).toBe('orders attack');
     expect(await textOf(page, '[data-goal=disobey]')).toContain('Reached by event 4');
     expect(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)).toBeLessThanOrEqual(0);
     await close();

@@ -2,8 +2,8 @@ import { exploreAll, oralMessages, run, signedMessages } from '@dsys/generals';
 import { expect, test } from 'vitest';
 import { codeFor } from '../demos/generals/code.js';
 import { generalsDemo } from '../demos/generals/demo.js';
-import { executionOf } from '../demos/generals/execution.js';
-import type { Action } from '../demos/generals/state.js';
+import { brokenAssumption, executionOf } from '../demos/generals/execution.js';
+import { type Action, MEANS, NODES, start, WITHSTANDS } from '../demos/generals/state.js';
 import { player } from './played.js';
 
 const play = player(generalsDemo);
@@ -15,9 +15,35 @@ test('four generals withstand one traitor, and three do not', () => {
   expect(play(...decide).sentence).toBe('Both loyal lieutenants attack, as ordered. 1 traitor did no harm.');
   const { sentence, reached } = play({ type: 'generals', nodes: 3 }, ...decide);
   expect(sentence).toBe(
-    'The loyal lieutenant retreats, against the order of a loyal commander. The traitors have won.',
+    'The loyal lieutenant retreats, against the order of a loyal commander. With oral messages, 1 traitor requires 4 generals, not 3.',
   );
   expect(reached).toEqual(['disobey']);
+});
+
+test('the traitors win only where the verdict names a broken assumption', { tags: 'extended' }, () => {
+  const settings = NODES.flatMap((nodes) =>
+    MEANS.flatMap((means) => WITHSTANDS.map((withstands) => ({ ...start(), nodes, means, withstands }))),
+  );
+  for (const setting of settings)
+    for (const traitors of [[], [0], [2], [0, 2], [1, 2]])
+      for (const turned of [[], ['2>1'], ['0>1', '2>3']]) {
+        const state = { ...setting, traitors, turned };
+        const { agreement, validity } = executionOf(state);
+        if (brokenAssumption(state) === null)
+          expect([agreement, validity], JSON.stringify(state)).toEqual([true, true]);
+      }
+});
+
+test.each<[Action[], string]>([
+  [[{ type: 'generals', nodes: 7 }, turn(0), ...decide], '2 traitors require 3 rounds, not 2.'],
+  [[{ type: 'means', means: 'signed' }, turn(0), ...decide], '2 traitors require 3 rounds, not 2.'],
+  [[{ type: 'withstands', traitors: 2 }, ...decide, round], '3 rounds require 7 generals. Choose 2 rounds.'],
+])('after %j, the verdict names the wrong number of rounds', (actions, assumption) => {
+  expect(play(...actions).sentence).toContain(assumption);
+});
+
+test('agreement by luck does not reach the goal about signatures', () => {
+  expect(play(turn(0), ...decide).reached).not.toContain('sign');
 });
 
 test('without traitors, the verdict does not mention harmless traitors', () => {
@@ -35,6 +61,7 @@ test('each goal is reached by its solution, and not by the last step before', ()
 test('a change restarts the run, and no round follows the decision', () => {
   expect(play(...decide, turn(3)).state.round).toBe(0);
   expect(() => play(...decide, round)).toThrow(/All have decided/);
+  expect(() => play(turn(0), turn(1), { type: 'generals', nodes: 3 })).toThrow('One general must stay loyal.');
   expect(() => play(turn(0), turn(1), turn(3))).toThrow('One general must stay loyal.');
 });
 

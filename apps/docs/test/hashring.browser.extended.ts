@@ -63,7 +63,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
 
     await page.keyboard.press('Tab');
     await page.keyboard.press('ArrowRight');
-    expect(await sentence(page)).toMatch(/^64 points per node/);
+    expect(await sentence(page)).toMatch(/^64 virtual nodes per node/);
 
     await page.keyboard.press('b');
     expect(await textOf(page, '.kit-event')).toBe('Event 2 of 3');
@@ -130,7 +130,6 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
 
   test('own keys are placed in the page: nothing is sent, and no link holds them', async () => {
     const { page, close } = await open();
-    await page.click('text=Use your own keys');
     await page.fill('textarea', 'secret-1\nsecret-2\nsecret-3\nsecret-2');
     await page.click('text=Use this list');
     expect(await textOf(page, '[data-keys]')).toContain('4 lines, 3 distinct keys');
@@ -144,15 +143,29 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await close();
   });
 
+  test('a double click removes one node, and a long name covers no control on a phone', async () => {
+    const { page, close } = await open();
+    await page.setViewportSize({ width: 360, height: 760 });
+    await page.dblclick('[aria-label="Remove cache-2"]');
+    expect(await page.locator('[data-node]').count()).toBe(4);
+
+    await page.getByLabel('New node').fill('w'.repeat(40));
+    await page.keyboard.press('Enter');
+    const row = page.locator('[data-node^=www]');
+    const name = (await row.locator('.ring-name').boundingBox())!;
+    expect(name.x + name.width).toBeLessThanOrEqual((await row.locator('.ring-weight').boundingBox())!.x);
+    await close();
+  });
+
   test('a file can be dropped on the keys', async () => {
     const { page, close } = await open();
-    await page.locator('[aria-labelledby=ring-keys]').scrollIntoViewIfNeeded();
+    await page.locator('.kit-key-list').scrollIntoViewIfNeeded();
     const data = await page.evaluateHandle(() => {
       const transfer = new DataTransfer();
       transfer.items.add(new File(['a\nb\nc\nd\n'], 'tenants.txt', { type: 'text/plain' }));
       return transfer;
     });
-    await page.dispatchEvent('[aria-labelledby=ring-keys]', 'drop', { dataTransfer: data });
+    await page.dispatchEvent('.kit-key-list', 'drop', { dataTransfer: data });
     await page.waitForSelector('text=tenants.txt: 4 lines, 4 distinct keys');
     await close();
   });

@@ -148,7 +148,7 @@ describe('an invalid action is rejected with a reason', () => {
       strategy('jump'),
       'Jump does not support weights: set them all to 1 first.',
     ],
-    ['points of maglev', [strategy('maglev')], points(1), 'Only a ring has points; this is Maglev.'],
+    ['points of maglev', [strategy('maglev')], points(1), 'Only a ring has virtual nodes; this is Maglev.'],
     [
       'a seventeenth node',
       Array.from({ length: 11 }, (_, i) => add(`x${i}`)),

@@ -52,6 +52,8 @@ describeWith([CHROMIUM], 'the Raft lab in a browser', () => {
       await page.locator('.pager-link.next').press('Enter');
     }
     await page.getByRole('heading', { name: 'Raft lab: Interface' }).waitFor();
+    await visit(page, `${site.url}course/`);
+    await expect.poll(() => page.getByText('✓ Passed').count()).toBe(STAGES.length);
     await close();
   });
 

@@ -32,6 +32,9 @@ describeWith([CHROMIUM], 'the quorum store, in a browser', () => {
     expect(await textOf(page, '.replicas-message')).toBe('handoff');
     expect([await cartsOf('n3'), await cartsOf('n4')]).toEqual([['milk'], ['no hints']]);
     expect(await textOf(page, '.quorum-node button:focus')).toContain('Crash');
+    for (const item of ['tea', 'eggs', 'jam', 'rice'])
+      await page.getByRole('button', { name: `Add ${item}` }).press('Enter');
+    expect(await page.getByRole('button', { name: 'No items left' }).isDisabled()).toBe(true);
     expect(await overflow(page)).toBeLessThanOrEqual(0);
     await close();
   });

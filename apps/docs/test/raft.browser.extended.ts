@@ -6,7 +6,17 @@ import { digestOf } from '../demos/kit/replay.js';
 import { decodeRun } from '../demos/kit/run.js';
 import { demoOf } from '../demos/player/scene.js';
 import { raftScene } from '../demos/raft/scene.js';
-import { openPage, openParts, openSite, overflow, type Site, textOf, visit, visitWithoutTime } from './browser.js';
+import {
+  openPage,
+  openParts,
+  openSite,
+  overflow,
+  pressPlay,
+  type Site,
+  textOf,
+  visit,
+  visitWithoutTime,
+} from './browser.js';
 
 const demo = demoOf(raftScene);
 const PATH = 'demos/raft/index.html';
@@ -42,6 +52,46 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await page.clock.runFor(34_000);
     expect(await textOf(page, '.kit-sentence')).toContain('All logs match');
     expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
+
+  test('Play continues a run that was begun by hand, and runs until the election after a partition', async () => {
+    const { page, close } = await openPage(site);
+    await visitWithoutTime(page, site.url + PATH);
+    await openParts(page);
+    await press(page, 'Time out n1');
+    await pressPlay(page);
+    const roles = () => page.locator('.player-node .role').allTextContents();
+    expect(await roles()).toEqual(['leader', 'follower', 'follower']);
+    expect(await textOf(page, '.kit-event')).toMatch(/^Event/);
+
+    await press(page, 'Run until idle');
+    await page.getByRole('group', { name: 'Cut between' }).getByLabel('n1').press('Space');
+    await press(page, 'Both ways');
+    await pressPlay(page);
+    expect(await textOf(page, '.kit-sentence')).toContain('becomes leader of term 3');
+    await close();
+  });
+
+  test.each([
+    [360, 760],
+    [1280, 720],
+  ])('at %i px, the logs stay in sight, and no bar covers the focused button of a node', async (width, height) => {
+    const { page, close } = await openPage(site, { viewport: { width, height }, reducedMotion: 'reduce' });
+    await visit(page, site.url + PATH);
+    await openParts(page);
+    await page.locator('.player-pinned').waitFor();
+    const buttons = page.locator('.player-card button:enabled');
+    await buttons.last().focus();
+    for (let left = await buttons.count(); left > 0; left--) {
+      const [bar, logs, focused] = await Promise.all(
+        ['.kit-now', '.raft-logs', ':focus'].map(async (selector) => (await page.locator(selector).boundingBox())!),
+      );
+      expect(logs!.y).toBeGreaterThanOrEqual(bar!.y + bar!.height - 1);
+      expect(focused!.y).toBeGreaterThanOrEqual(logs!.y + logs!.height);
+      expect(focused!.y).toBeLessThan(height);
+      await page.keyboard.press('Shift+Tab');
+    }
     await close();
   });
 

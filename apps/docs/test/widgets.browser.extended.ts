@@ -95,7 +95,7 @@ const USES: Record<string, Instruction[]> = {
     /as ordered/,
     ['Number of generals', '3'],
     STEPS,
-    /have won/,
+    /requires 4 generals/,
   ],
   'flp-cycle': [STEPS, /never decide/],
   'cap-partition': [STEPS, /Both stores give 2/, 'Back', 'Back', /gives 1, which is stale; Raft can’t answer/],

@@ -1,16 +1,24 @@
 <script setup lang="ts">
 /** The list of exercises, with the reader's progress. */
-import { onMounted, ref } from 'vue';
+import { computed, shallowRef } from 'vue';
+import { isRepeatedClick } from '../../demos/kit/click.js';
 import { data as exercises } from '../exercises.data.js';
-import { isSolved, setSolved } from './progress.js';
+import { labStage, useSolved } from './progress.js';
 import './course.css';
 
-const solved = ref<string[]>([]);
-onMounted(() => (solved.value = exercises.map(({ name }) => name).filter(isSolved)));
+const tasks = new Map(
+  [...exercises.map(({ name }) => name), ...[1, 2, 3, 4].map(labStage)].map((name) => [name, useSolved(name)]),
+);
+const solved = computed(() => [...tasks.keys()].filter((name) => tasks.get(name)!.value));
+const solvedExercises = computed(() => exercises.filter(({ name }) => solved.value.includes(name)).length);
+const cleared = shallowRef<readonly string[]>([]);
 
-function clearProgress(): void {
-  for (const name of solved.value) setSolved(name, false);
-  solved.value = [];
+function clearOrUndo(event: MouseEvent): void {
+  if (isRepeatedClick(event)) return;
+  const restored = cleared.value;
+  cleared.value = restored.length > 0 ? [] : solved.value;
+  for (const name of cleared.value) tasks.get(name)!.value = false;
+  for (const name of restored) tasks.get(name)!.value = true;
 }
 </script>
 
@@ -23,9 +31,9 @@ function clearProgress(): void {
     </li>
   </ol>
   <p class="course-progress">
-    <span role="status">You have solved {{ solved.length }} of {{ exercises.length }}.</span>
-    <button v-if="solved.length > 0" type="button" class="kit-button small" @click="clearProgress"
-      >Clear progress</button
-    >
+    <span role="status">You have solved {{ solvedExercises }} of {{ exercises.length }}.</span>
+    <button v-if="solved.length + cleared.length > 0" type="button" class="kit-button small" @click="clearOrUndo">{{
+      cleared.length > 0 ? 'Undo' : 'Clear progress'
+    }}</button>
   </p>
 </template>

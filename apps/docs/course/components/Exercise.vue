@@ -1,11 +1,12 @@
 <script setup lang="ts">
 /** An exercise's editor, and the result of its check. The slot is the starter code. */
 import { computed, ref, watch } from 'vue';
+import { isRepeatedClick } from '../../demos/kit/click.js';
 import CodePanel from '../../runner/CodePanel.vue';
 import { DAMAGED_LINK } from '../../runner/link.js';
 import { useLink } from '../../runner/use-link.js';
 import CheckPicture from './CheckPicture.vue';
-import { setSolved } from './progress.js';
+import { useSolved } from './progress.js';
 import { useCheck } from './use-check.js';
 import './course.css';
 
@@ -14,6 +15,7 @@ const { isRunning, passed, currentPart, output, verdict, start, clear } = useChe
 const panel = ref<InstanceType<typeof CodePanel>>();
 const summary = ref<HTMLElement>();
 const editor = computed(() => panel.value!.editor!);
+const isSolved = useSolved(props.name);
 const code = ref('');
 const checkedCode = ref('');
 
@@ -26,7 +28,7 @@ function check(): void {
 
 function onVerdict(): void {
   if (verdict.value === null) return;
-  if (verdict.value.type === 'solved' && !editor.value.isFromLink) setSolved(props.name, true);
+  if (verdict.value.type === 'solved' && !editor.value.isFromLink) isSolved.value = true;
   summary.value?.scrollIntoView({ block: 'nearest' });
 }
 
@@ -55,7 +57,7 @@ useLink((shared) => {
         <button
           type="button"
           class="kit-button small primary"
-          @click="isRunning ? clear() : check()"
+          @click="isRepeatedClick($event) || (isRunning ? clear() : check())"
           v-text="isRunning ? 'Stop' : 'Check'"
         />
       </template>
@@ -64,6 +66,7 @@ useLink((shared) => {
     <div class="kit exercise-result" :data-verdict="verdict?.type">
       <div ref="summary" class="exercise-summary" role="status" :aria-busy="isRunning">
         <p v-if="verdict && code !== checkedCode" class="kit-quiet">This result is for your earlier code.</p>
+        <p v-if="isSolved && !verdict && !isRunning"><b class="passed">✓ You have solved this exercise.</b></p>
         <p v-for="[ title, coverage ] in passed" :key="title"><b class="passed">✓ {{ title }}.</b> {{ coverage }}</p>
         <p v-if="isRunning">Checking …</p>
         <p v-else-if="!verdict" class="kit-quiet"

@@ -3,8 +3,10 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
+import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.js';
 import BitGrid from './BitGrid.vue';
+import { compareFilter } from './own-keys.js';
 import './bloom.css';
 import { codeFor } from './code.js';
 import { bloomDemo } from './demo.js';
@@ -17,6 +19,7 @@ const run = useRun(demo);
 /** The word that is pointed at or being typed, until the next event has a word of its own to show. */
 const word = ref<string>();
 watch(run.history, () => (word.value = undefined));
+const ownKeys = ref<InstanceType<typeof OwnKeys>>();
 const code = computed(() => codeFor(run.state.value, run.action.value));
 </script>
 
@@ -28,10 +31,15 @@ const code = computed(() => codeFor(run.state.value, run.action.value));
         <ShapeControl :run="run" class="bloom-last" />
       </div>
       <div class="bloom-column">
-        <WordList :run="run" @show="word = $event" />
+        <WordList :run="run" @list="ownKeys?.open($event)" @show="word = $event" />
         <GoalList :goals="demo.goals" :run="run" class="bloom-last" />
       </div>
     </div>
     <Sizing :run="run" />
+    <OwnKeys
+      ref="ownKeys"
+      :compare="(keys) => compareFilter(keys, run.state.value.wish)"
+      :settings="[run.state.value.wish]"
+    />
   </DemoFrame>
 </template>

@@ -36,8 +36,7 @@ watch(
 );
 
 function onItems(): void {
-  const expected = Math.round(Number(items.value));
-  if (expected >= 1 && expected <= 1_000_000_000) change({ expected });
+  change({ expected: Number(items.value) });
   items.value = wish.value.expected;
 }
 </script>

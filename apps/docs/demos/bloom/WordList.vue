@@ -1,29 +1,32 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue';
+import { computed, ref, watch } from 'vue';
+import { abridged } from '../kit/format.js';
+import KeyInput from '../kit/KeyInput.vue';
 import type { BloomRun } from './demo.js';
 import { answerOf } from './filter.js';
-import { isWord, MAX_WORD_LENGTH } from './state.js';
 
 const props = defineProps<{ run: BloomRun }>();
-const emit = defineEmits<{ show: [word: string | undefined] }>();
+const emit = defineEmits<{ show: [word: string | undefined]; list: [text: string] }>();
 const state = computed(() => props.run.state.value);
 const text = ref('');
-const ready = computed(() => isWord(text.value.trim()));
+const ready = computed(() => text.value.trim() !== '');
+watch(text, () => emit('show', ready.value ? text.value.trim() : undefined));
 const answer = computed(() =>
-  state.value.asked === null ? undefined : answerOf(state.value.shape, state.value.words, state.value.asked),
+  state.value.asked === null || props.run.errorMessage.value !== ''
+    ? undefined
+    : answerOf(state.value.shape, state.value.words, state.value.asked),
 );
 const verdict = computed(() => {
   if (!answer.value) return undefined;
   if (!answer.value.has) return { kind: 'no', mark: '✕', text: 'definitely absent' };
   return answer.value.added
-    ? { kind: 'holds', mark: '✓', text: 'in; rightly' }
+    ? { kind: 'holds', mark: '✓', text: 'present, and it was added' }
     : { kind: 'broken', mark: '!', text: 'false positive: never added' };
 });
 
 function act(type: 'add' | 'ask'): void {
-  const word = text.value.trim();
-  if (!isWord(word)) return;
-  props.run.act({ type, word });
+  if (!ready.value) return;
+  props.run.act({ type, word: text.value.trim() });
   if (props.run.errorMessage.value === '') text.value = '';
 }
 </script>
@@ -33,15 +36,7 @@ function act(type: 'add' | 'ask'): void {
     <form class="bloom-form" @submit.prevent="act('add')">
       <label
         >A word
-        <input
-          v-model="text"
-          type="text"
-          :maxlength="MAX_WORD_LENGTH"
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck="false"
-          @input="emit('show', ready ? text.trim() : undefined)"
-        /></label
+        <KeyInput v-model="text" @list="emit('list', $event)" /></label
       >
       <button type="submit" class="kit-button primary" :disabled="!ready">Add it</button>
       <button type="button" class="kit-button" :disabled="!ready" @click="act('ask')">Look it up</button>
@@ -52,7 +47,7 @@ function act(type: 'add' | 'ask'): void {
       <button type="button" class="kit-button small" @click="run.act({ type: 'hunt' })">Find a false positive</button>
     </p>
     <p v-if="answer && verdict" class="bloom-verdict" :class="verdict.kind">
-      <span aria-hidden="true">{{ verdict.mark }}</span> “{{ answer.word }}”: {{ verdict.text }}
+      <span aria-hidden="true">{{ verdict.mark }}</span> “{{ abridged(answer.word) }}”: {{ verdict.text }}
     </p>
     <h2 class="kit-h bloom-words-h">Added words <small>the filter does not store them</small></h2>
     <ul class="bloom-words" tabindex="0" aria-label="Words that were added">

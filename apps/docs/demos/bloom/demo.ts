@@ -2,7 +2,7 @@
 import { planBloomFilter } from '@dsys/bloom';
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
-import { bytes, counted, number, percent, plural, quoted } from '../kit/format.js';
+import { abridged, bytes, counted, number, percent, plural, quoted } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from './filter.js';
@@ -83,9 +83,9 @@ function describeAdded({ shape, words }: State, word: string): string {
   const bits = bitsOfWord(shape, word);
   const fresh = bits.filter((bit) => !set.has(bit)).length;
   if (fresh === 0)
-    return `“${word}” set no new bit: other words had set ${allOf(bits)}, so it was a false positive before it was added.`;
+    return `“${abridged(word)}” set no new bit: other words had set ${allOf(bits)}, so it was a false positive before it was added.`;
   const shared = bits.length - fresh;
-  return `“${word}” set ${counted(fresh, 'bit')}${shared === 0 ? '' : `; ${shared} more of its bits had been set by others`}. ${number(set.size + fresh)} of ${number(shape.bitCount)} are set.`;
+  return `“${abridged(word)}” set ${counted(fresh, 'bit')}${shared === 0 ? '' : `; ${shared} more of its bits had been set by others`}. ${number(set.size + fresh)} of ${number(shape.bitCount)} are set.`;
 }
 
 const describeFill = ({ shape, words }: State): string => {
@@ -98,13 +98,13 @@ function describeAnswer({ shape, words, asked }: State): string {
   const { word, bits, unset } = answer;
   if (!answer.has) {
     const which = unset.length === bits.length ? allOf(bits) : `${unset.length} of its ${bits.length} bits`;
-    return `“${word}” was certainly never added: ${which} ${plural(unset.length, 'is', 'are')} unset.`;
+    return `“${abridged(word)}” was certainly never added: ${which} ${plural(unset.length, 'is', 'are')} unset.`;
   }
   const allSet = `${allOf(bits)} ${plural(bits.length, 'is', 'are')} set`;
-  if (answer.added) return `The filter reports “${word}”: ${allSet}. And it was added.`;
+  if (answer.added) return `The filter reports “${abridged(word)}”: ${allSet}. And it was added.`;
   const setters = settersOf(shape, words);
   const others = [...new Set(bits.flatMap((bit) => setters[bit]![0]!))].map((i) => words[i]!);
-  return `A false positive: “${word}” was never added, but ${allSet}, by ${quoted(others)}.`;
+  return `A false positive: “${abridged(word)}” was never added, but ${allSet}, by ${quoted(others)}.`;
 }
 
 /** `classic, 256 bits, 4 a word`. */

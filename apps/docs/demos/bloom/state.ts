@@ -1,6 +1,7 @@
 /** The demo's state and actions, as plain data and pure functions. */
 import { planBloomFilter } from '@dsys/bloom';
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
+import { abridged } from '../kit/format.js';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
 import { filterOf, firstFalsePositive } from './filter.js';
 import { nextWords } from './samples.js';
 
@@ -52,7 +53,6 @@ export const RATES: readonly number[] = [0.1, 0.05, 0.02, 0.01, 0.001, 0.0001];
 export const LAYOUTS: readonly Shape['layout'][] = ['classic', 'split-block'];
 export const LAYOUT_CHOICES: readonly Requirements['layout'][] = ['auto', 'classic', 'split-block'];
 export const MAX_WORDS = 400;
-export const MAX_WORD_LENGTH = 40;
 export const MAX_SEED = 9_999;
 
 export const DEFAULTS: Options = {
@@ -74,7 +74,7 @@ export const start = ({ shape, words }: Options): State => ({
 export function step(state: State, action: Action): State {
   switch (action.type) {
     case 'add':
-      if (state.words.includes(action.word)) throw new RangeError(`“${action.word}” was already added.`);
+      if (state.words.includes(action.word)) throw new RangeError(`“${abridged(action.word)}” was already added.`);
       return grown(state, [action.word]);
     case 'more':
       return grown(state, nextWords(state.words, action.count));
@@ -111,7 +111,7 @@ export function readAction(value: unknown): Action {
   switch (type) {
     case 'add':
     case 'ask':
-      return { type, word: readWord(word) };
+      return { type, word: readKey(word) };
     case 'more':
       return { type, count: integerIn('The number of words', count, 1, 100) };
     case 'hunt':
@@ -132,7 +132,7 @@ export function readOptions(value: unknown): Options {
   const { shape, words } = fieldsOf(value);
   if (!Array.isArray(words) || words.length > 20 || new Set(words).size !== words.length)
     throw new RangeError('This link must name at most 20 different words.');
-  return { shape: readShape(shape), words: words.map(readWord) };
+  return { shape: readShape(shape), words: words.map(readKey) };
 }
 
 function readShape(value: unknown): Shape {
@@ -155,13 +155,3 @@ function readRequirements(value: unknown): Requirements {
     layout: oneOf('The layout', layout, LAYOUT_CHOICES),
   };
 }
-
-function readWord(value: unknown): string {
-  if (typeof value !== 'string' || !isWord(value))
-    throw new RangeError(`A word has 1 to ${MAX_WORD_LENGTH} characters.`);
-  return value;
-}
-
-/** Whether `text` can be put in. */
-export const isWord = (text: string): boolean =>
-  text.trim() === text && text.length >= 1 && text.length <= MAX_WORD_LENGTH && !/\p{C}/u.test(text);

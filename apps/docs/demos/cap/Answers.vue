@@ -7,6 +7,7 @@ import { isStale, linesOf, type State } from './state.js';
 
 const props = defineProps<{ state: State }>();
 
+const PROPERTIES = { C: 'Consistency', A: 'Availability' };
 const lines = computed(() => linesOf(props.state));
 const lost = computed(() => [lostIn(props.state.quorum), lostIn(props.state.raft)]);
 
@@ -52,7 +53,9 @@ function cell(trial: StoreTrial, request: StoreRequest): { readonly isGood: bool
         <th scope="row">Lost so far</th>
         <td v-for="(letters, i) in lost" :key="i">
           <template v-if="letters.length === 0">–</template>
-          <p v-for="{ letter, why } in letters" :key="letter"><b>{{ letter }}</b> <small>{{ why }}</small></p>
+          <p v-for="{ letter, why } in letters" :key="letter"
+            ><b>{{ PROPERTIES[letter] }}</b> <small>{{ why }}</small></p
+          >
         </td>
       </tr>
     </tfoot>

@@ -33,7 +33,7 @@ export const casPaxosScene: Scene<CasTypes> = {
   isWaiting: (node) => registerIn(node).work !== null,
   isFused: true,
   begin,
-  playsThrough: true,
+  playsThrough: () => true,
   isStop: (before, after) => historySince(before, after).some(({ type }) => type !== 'invoke'),
   intro: 'The register is empty, and no node leads. Press Play to add 1.',
   goals,

@@ -1,10 +1,12 @@
 <script setup lang="ts">
 import accessLog from 'virtual:access-log';
 /** The page of count-min: wires the pure parts to the kit's frame. */
-import { computed, shallowRef } from 'vue';
+import { computed, ref, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
+import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.js';
+import { compareCounts } from './own-keys.js';
 import './cms.css';
 import Controls from './Controls.vue';
 import { codeFor } from './code.js';
@@ -19,6 +21,7 @@ const demo = shallowRef(cmsDemo(report));
 const run = useRun(demo);
 /** The key whose cells stand out. */
 const shown = computed(() => run.state.value.asked ?? report.exact(run.state.value)[0]?.[0] ?? '/');
+const ownKeys = ref<InstanceType<typeof OwnKeys>>();
 const code = computed(() => codeFor(run.state.value, shown.value));
 </script>
 
@@ -29,11 +32,16 @@ const code = computed(() => codeFor(run.state.value, shown.value));
         <Table :run="run" :report="report" :shown="shown" />
       </div>
       <div class="cms-controls">
-        <Controls :run="run" />
+        <Controls :run="run" @list="ownKeys?.open($event)" />
         <GoalList :goals="demo.goals" :run="run" />
       </div>
     </div>
     <Top :run="run" :report="report" />
+    <OwnKeys
+      ref="ownKeys"
+      :compare="(keys) => compareCounts(keys, run.state.value)"
+      :settings="[run.state.value.width, run.state.value.depth, run.state.value.update]"
+    />
     <Errors :run="run" :report="report" />
   </DemoFrame>
 </template>

@@ -1,18 +1,20 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
 import { bytes, number } from '../kit/format.js';
+import KeyInput from '../kit/KeyInput.vue';
 import { type CmsRun, FIELD_TITLES } from './demo.js';
-import { ALL_LINES, DEPTHS, FIELDS, isKey, MAX_KEY_LENGTH, UPDATES, WIDTHS } from './state.js';
+import { ALL_LINES, DEPTHS, FIELDS, UPDATES, WIDTHS } from './state.js';
 
 const props = defineProps<{ run: CmsRun }>();
+const emit = defineEmits<{ list: [text: string] }>();
 const state = computed(() => props.run.state.value);
 const left = computed(() => ALL_LINES - state.value.lines);
 const text = ref('');
-const ready = computed(() => isKey(text.value.trim()));
+const ready = computed(() => text.value.trim() !== '');
 function ask(): void {
   if (!ready.value) return;
   props.run.act({ type: 'ask', key: text.value.trim() });
-  text.value = '';
+  if (props.run.errorMessage.value === '') text.value = '';
 }
 </script>
 
@@ -86,15 +88,7 @@ function ask(): void {
     <form class="cms-ask" @submit.prevent="ask">
       <label
         >Estimate the count of
-        <input
-          v-model="text"
-          type="text"
-          :maxlength="MAX_KEY_LENGTH"
-          placeholder="/admin"
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
+        <KeyInput v-model="text" placeholder="/admin" @list="emit('list', $event)" /></label
       >
       <button type="submit" class="kit-button" :disabled="!ready">Ask</button>
     </form>

@@ -1,7 +1,7 @@
 /** The count-min sketch demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
-import { bytes, counted, fixed, number, percent } from '../kit/format.js';
+import { abridged, bytes, counted, fixed, number, percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
 import type { Report } from './report.js';
@@ -75,7 +75,7 @@ function narrate(report: Report, before: State, action: Action, after: State): s
         exact === estimate
           ? 'That is exact.'
           : `The exact count is ${number(exact)}, and the rest comes from keys that share that counter.`;
-      return `The estimate for ${action.key} is ${number(estimate)}, the lowest of its counters. ${truth}`;
+      return `The estimate for ${abridged(action.key)} is ${number(estimate)}, the lowest of its counters. ${truth}`;
     }
   }
 }

@@ -1,5 +1,5 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
 import type { Field } from './log.js';
 
 export type Update = 'plain' | 'conservative';
@@ -30,7 +30,6 @@ export const UPDATES: readonly Update[] = ['plain', 'conservative'];
 export const FIELDS: readonly Field[] = ['path', 'client'];
 /** Lines of the bundled log. */
 export const ALL_LINES = 4_000;
-export const MAX_KEY_LENGTH = 80;
 
 export const DEFAULTS: Options = { field: 'path', width: 64, depth: 4, update: 'plain', lines: 1_000 };
 
@@ -69,8 +68,7 @@ export function readAction(value: unknown): Action {
     case 'field':
       return { type, field: oneOf('The counted field', field, FIELDS) };
     case 'ask':
-      if (typeof key !== 'string' || !isKey(key)) throw new RangeError(`A key has 1 to ${MAX_KEY_LENGTH} characters.`);
-      return { type, key };
+      return { type, key: readKey(key) };
     default:
       throw unknownStep(type);
   }
@@ -87,7 +85,3 @@ export function readOptions(value: unknown): Options {
     lines: integerIn('The number of lines', lines, 0, ALL_LINES),
   };
 }
-
-/** Whether `text` is a valid query. */
-export const isKey = (text: string): boolean =>
-  text.trim() === text && text.length >= 1 && text.length <= MAX_KEY_LENGTH && !/\p{C}/u.test(text);

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The page of explain: wires the pure parts to the kit's frame. */
-import { computed, shallowRef } from 'vue';
+import { computed, ref, shallowRef, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
 import { useRun } from '../kit/use-run.js';
@@ -17,20 +17,29 @@ const state = computed(() => run.state.value);
 const data = computed(() => state.value.data);
 const bytes = computed(() => bytesOf(data.value));
 const explained = computed(() => explainedOf(state.value));
-const code = computed(() => explained.value.code.join('\n'));
+/** The earlier blob is hidden then, so that its description is not taken for that of the new one. */
+const isRefused = ref(false);
+watch(run.history, () => (isRefused.value = false), { flush: 'sync' });
+const code = computed(() => (isRefused.value ? '' : explained.value.code.join('\n')));
 </script>
 
 <template>
-  <DemoFrame :demo="demo" :run="run" :code="code" link-note="The link holds the blob.">
+  <DemoFrame
+    :demo="demo"
+    :run="run"
+    :code="code"
+    :caption="isRefused ? 'Your blob could not be read.' : undefined"
+    link-note="The link holds the blob."
+  >
     <div class="kit-two">
-      <Open :run="run" />
+      <Open :run="run" :is-refused="isRefused" @refuse="isRefused = true" />
       <GoalList :goals="demo.goals" :run="run" />
     </div>
-    <section class="kit-part" aria-labelledby="explain-bytes">
+    <section v-if="!isRefused" class="kit-part" aria-labelledby="explain-bytes">
       <h2 id="explain-bytes" class="kit-h">{{ state.name }} <small>{{ state.source }}</small></h2>
       <ByteView :key="run.resetCount.value" :bytes="bytes" :parts="explained.parts" />
     </section>
-    <section class="kit-part" aria-label="Its meaning">
+    <section v-if="!isRefused" class="kit-part" aria-label="Its meaning">
       <Meaning :run="run" />
     </section>
   </DemoFrame>

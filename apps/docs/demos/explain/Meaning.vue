@@ -2,7 +2,7 @@
 import { computed, ref } from 'vue';
 import { bytes as size } from '../kit/format.js';
 import { describeCount, type ExplainRun, explainedOf } from './demo.js';
-import { bytesOf, MAX_KEY_LENGTH } from './state.js';
+import { bytesOf } from './state.js';
 
 const props = defineProps<{ run: ExplainRun }>();
 const state = computed(() => props.run.state.value);
@@ -31,7 +31,6 @@ function ask(): void {
           <input
             v-model="text"
             type="text"
-            :maxlength="MAX_KEY_LENGTH"
             placeholder="key:5"
             autocomplete="off"
             autocapitalize="off"
@@ -40,7 +39,9 @@ function ask(): void {
         >
         <button type="submit" class="kit-button" :disabled="text === ''">Ask</button>
       </form>
-      <p v-if="state.asked !== null" class="explain-answer">{{ explained.ask(state.asked) }}</p>
+      <p v-if="state.asked !== null && !run.errorMessage.value" class="explain-answer">{{
+        explained.ask(state.asked)
+      }}</p>
     </section>
     <section aria-labelledby="explain-forms">
       <h2 id="explain-forms" class="kit-h">Possible conversions</h2>

@@ -6,7 +6,8 @@ import { blobIn, bytesOfHex } from './explain.js';
 import { SAMPLES } from './samples.js';
 import { dropOf } from './state.js';
 
-const props = defineProps<{ run: ExplainRun }>();
+const props = defineProps<{ run: ExplainRun; isRefused: boolean }>();
+const emit = defineEmits<{ refuse: [] }>();
 const text = ref('');
 const over = ref(false);
 
@@ -17,6 +18,7 @@ function open(name: string, read: () => Uint8Array): void {
   } catch (error) {
     props.run.errorMessage.value = error instanceof Error ? error.message : String(error);
   }
+  if (props.run.errorMessage.value !== '') emit('refuse');
 }
 
 async function openFile(file: File | undefined): Promise<void> {
@@ -47,7 +49,7 @@ function onFile(event: Event): void {
         :key="id"
         type="button"
         class="kit-button small"
-        :class="{ primary: run.state.value.data === data }"
+        :class="{ primary: !isRefused && run.state.value.data === data }"
         @click="run.act({ type: 'open', sample: id })"
         >{{
           title

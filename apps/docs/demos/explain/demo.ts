@@ -91,7 +91,8 @@ function goals(): Goal<Action, State>[] {
       title: 'Prove that a key was never added.',
       hint: 'Samples hold key:0, key:1 and so on. Ask for something else.',
       reachedBy: (_before, action, after) =>
-        action.type === 'ask' && /never|certainly not/.test(explainedOf(after).ask(action.key)),
+        action.type === 'ask' &&
+        /never|certainly not/.test(explainedOf(after).ask(action.key).replace(`“${action.key}”`, '')),
     },
     {
       id: 'own',

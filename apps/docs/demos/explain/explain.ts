@@ -1,7 +1,10 @@
 /** Detects which system wrote the bytes, and decodes them. */
 import { findParquetBloomFilters } from '@dsys/bloom/parquet';
+import { explainCms, isCms } from './cms.js';
+import { envelopeKindOf } from './envelope.js';
 import { type Explained, hex } from './explained.js';
 import { explainGuava, isGuava } from './guava.js';
+import { explainHll, isHll } from './hll.js';
 import { explainOurs, explainParquet, isOurs, isParquet } from './parquet.js';
 import { explainPostgres, isPostgres } from './postgres.js';
 import { explainRedis, isRedis } from './redis.js';
@@ -9,6 +12,8 @@ import { explainRedis, isRedis } from './redis.js';
 const READERS: readonly (readonly [is: (bytes: Uint8Array) => boolean, explain: (bytes: Uint8Array) => Explained])[] = [
   [isRedis, explainRedis],
   [isOurs, explainOurs],
+  [isHll, explainHll],
+  [isCms, explainCms],
   [isPostgres, explainPostgres],
   // A Guava filter has no magic number, but its length must match.
   [isGuava, explainGuava],
@@ -19,10 +24,14 @@ const READERS: readonly (readonly [is: (bytes: Uint8Array) => boolean, explain: 
 export function explain(bytes: Uint8Array): Explained {
   const found = READERS.find(([is]) => is(bytes));
   if (found !== undefined) return found[1](bytes);
+
+  const kind = envelopeKindOf(bytes);
+  if (kind !== undefined)
+    throw new RangeError(`This is a “${kind}” of @dsys. This page reads the kinds bloom, hll and cms.`);
   throw new RangeError(
     bytes.length === 0
       ? 'There is nothing in it.'
-      : `It begins with ${hex(bytes.subarray(0, 4))}. The supported formats are a Redis HyperLogLog (48 59 4c 4c), a PostgreSQL hll (11 to 14), a Guava Bloom filter (00 or 01, and a matching length), a Parquet Bloom filter (15), and a Parquet file (ends with 50 41 52 31).`,
+      : `It begins with ${hex(bytes.subarray(0, 4))}. The supported formats are our Bloom filter, HyperLogLog and count-min sketch (e4 73 79 73), a Redis HyperLogLog (48 59 4c 4c), a PostgreSQL hll (11 to 14), a Guava Bloom filter (00 or 01, and a matching length), a Parquet Bloom filter (15), and a Parquet file (ends with 50 41 52 31).`,
   );
 }
 

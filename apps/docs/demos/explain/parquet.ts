@@ -2,6 +2,7 @@
 import { BloomFilter } from '@dsys/bloom';
 import { readParquetBloomFilter, writeParquetBloomFilter } from '@dsys/bloom/parquet';
 import { counted, number, percent, bytes as size } from '../kit/format.js';
+import { envelopeKindOf, headPart, inEnvelope } from './envelope.js';
 import { type Explained, hex, type Part } from './explained.js';
 
 const BLOCK_BYTES = 32;
@@ -9,8 +10,7 @@ const BLOCK_BYTES = 32;
 export const isParquet = (bytes: Uint8Array): boolean => bytes[0] === 0x15;
 
 /** A native filter, in its envelope. */
-export const isOurs = (bytes: Uint8Array): boolean =>
-  hex(bytes.subarray(0, 4)) === 'e4 73 79 73' && String.fromCharCode(...bytes.subarray(4, 11)) === 'bloom\0\0';
+export const isOurs = (bytes: Uint8Array): boolean => envelopeKindOf(bytes) === 'bloom';
 
 /** Throws `DecodeError` for what begins so and is none. */
 export function explainParquet(bytes: Uint8Array): Explained {
@@ -60,32 +60,16 @@ export function explainOurs(bytes: Uint8Array): Explained {
   const filter = BloomFilter.fromBytes(bytes);
   const { layout, hashCount } = filter;
   const start = 32;
-  const part = (from: number, to: number, name: string, value: string, meaning: string): Part => ({
-    from,
-    to,
-    name,
-    value,
-    meaning,
-    kind: 'head',
-  });
   return {
     ...explainBlocks(bytes, start, filter),
     engine: '@dsys/bloom',
     what: `A BloomFilter of @dsys/bloom in its envelope: ${layout}, ${counted(filter.bitCount, 'bit')}, ${hashCount} a key.`,
-    parts: [
-      part(0, 4, 'magic', hex(bytes.subarray(0, 4)), 'the @dsys envelope'),
-      part(4, 11, 'kind', 'bloom', 'which structure'),
-      part(11, 12, 'version', `${bytes[11]}`, 'of the payload'),
-      part(12, 16, 'length', number(bytes.length - 24), 'bytes of the payload'),
-      part(16, 17, 'hash', `${bytes[16]}`, 'XXH64'),
-      part(17, 25, 'seed', '0', 'of the hash'),
-      part(25, 26, 'key domain', `${bytes[25]}`, 'keys as @dsys/hash reads them'),
-      part(26, 27, 'layout', `${bytes[26]}`, layout),
-      part(27, 28, 'hashes', `${bytes[27]}`, 'bits a key'),
-      part(28, 32, 'words', number(filter.bitCount / 32), 'of 32 bits, little-endian'),
+    parts: inEnvelope(bytes, [
+      headPart(26, 27, 'layout', `${bytes[26]}`, layout),
+      headPart(27, 28, 'hashes', `${bytes[27]}`, 'bits a key'),
+      headPart(28, 32, 'words', number(filter.bitCount / 32), 'of 32 bits, little-endian'),
       ...blocks(bytes, start, filter),
-      part(bytes.length - 8, bytes.length, 'checksum', hex(bytes.subarray(-8)), 'XXH64 of all before it'),
-    ],
+    ]),
     code: [
       "import { BloomFilter } from '@dsys/bloom';",
       '',

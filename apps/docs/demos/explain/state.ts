@@ -2,7 +2,7 @@
  * The demo's state and actions, as plain data and pure functions. Blobs are stored as base64 so that links can contain
  * them.
  */
-import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, oneOf, readKey, unknownStep } from '../kit/read.js';
 import { explain } from './explain.js';
 import { SAMPLES } from './samples.js';
 
@@ -28,7 +28,6 @@ export type Action =
 export const DEFAULTS: Options = { sample: 'redis-sparse' };
 /** Largest blob: more of them in one link would be too long. A dense sketch of Redis fits. */
 export const MAX_BYTES = 20_000;
-export const MAX_KEY_LENGTH = 80;
 const MAX_NAME_LENGTH = 80;
 
 export const start = ({ sample }: Options): State => opened(sample);
@@ -75,7 +74,7 @@ export function readAction(value: unknown): Action {
     case 'turn':
       return { type, form: readText('A form', form, MAX_NAME_LENGTH) };
     case 'ask':
-      return { type, key: readText('A key', key, MAX_KEY_LENGTH) };
+      return { type, key: readKey(key) };
     default:
       throw unknownStep(type);
   }

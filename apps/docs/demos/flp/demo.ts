@@ -27,7 +27,8 @@ const goals: readonly Goal<Action, State>[] = [
         ...deliveries('y>B B>x x>B A>y x>A y>A A>x A>y x>A y>A'),
       ],
     }),
-    reachedBy: (_before, _action, after) => after.under !== 'nothing' && decisionIn(after.net) !== null,
+    reachedBy: (_before, action, after) =>
+      action.type === 'deliver' && after.under !== 'nothing' && decisionIn(after.net) !== null,
   },
 ];
 

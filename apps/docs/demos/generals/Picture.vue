@@ -49,7 +49,7 @@ const roleOf = (general: number): string => {
   if (props.state.traitors.includes(general)) return 'traitor';
   const order = props.execution.decisions[general];
   if (hasDecided.value && general !== 0) return `${order}s`;
-  return general === 0 ? 'commands' : 'loyal';
+  return general === 0 ? `orders ${props.state.order}` : 'loyal';
 };
 const toneOf = (general: number): string => {
   if (props.state.traitors.includes(general)) return 'traitor';

@@ -34,14 +34,22 @@ const goals: readonly Goal<Action, State>[] = [
   },
   {
     id: 'sign',
-    title: 'Let two loyal lieutenants agree in spite of two traitors, one of them the commander.',
-    hint: 'Four generals, and their orders signed.',
+    title: 'Guarantee that two loyal lieutenants agree in spite of two traitors, one of them the commander.',
+    hint: 'Four generals, signed orders, and one round more than there are traitors.',
     solution: () => ({
       options: {},
-      actions: [...TWO_TRAITORS, { type: 'means', means: 'signed' }, ...DECIDE],
+      actions: [
+        ...TWO_TRAITORS,
+        { type: 'means', means: 'signed' },
+        { type: 'withstands', traitors: 2 },
+        ...DECIDE,
+        { type: 'round' },
+      ],
     }),
     reachedBy: (_before, _action, after) =>
       isOver(after) &&
+      after.means === 'signed' &&
+      after.withstands === 2 &&
       after.nodes === 4 &&
       after.traitors.length === 2 &&
       after.traitors.includes(0) &&
@@ -94,7 +102,7 @@ function narrate(_before: State, action: Action, after: State): string {
     case 'round':
       return describeRound(after);
     case 'generals':
-      return `${after.nodes} generals now. Oral messages tolerate ${counted(Math.floor((after.nodes - 1) / 3), 'traitor')} among them.`;
+      return `${after.nodes} generals now. ${describeTolerance(after.nodes)}`;
     case 'order':
       return `General 0 will order: ${after.order}.`;
     case 'turn':
@@ -110,9 +118,15 @@ function narrate(_before: State, action: Action, after: State): string {
   }
 }
 
+function describeTolerance(nodes: number): string {
+  const traitors = Math.floor((nodes - 1) / 3);
+  if (traitors === 0) return 'Oral messages tolerate no traitor among them.';
+  return `Oral messages tolerate ${counted(traitors, 'traitor')} among them, in ${traitors + 1} rounds.`;
+}
+
 function describeRound(after: State): string {
   const execution = executionOf(after);
-  if (isOver(after)) return verdictOf(execution);
+  if (isOver(after)) return verdictOf(after);
   if (after.round === 1)
     return after.traitors.includes(0)
       ? 'The commander is a traitor, and gives each lieutenant the order that suits him.'

@@ -58,8 +58,28 @@ export function receivedBy({ said }: OrderExecution, general: number, round: num
   return kinds.map((kind) => `${orders.filter((order) => order === kind).length} × ${kind}`).join(', ');
 }
 
-/** The verdict in a sentence. */
-export function verdictOf({ agreement, validity, decisions, traitors }: OrderExecution): string {
+/** The first assumption of the algorithm that these settings break, or null if it guarantees agreement. */
+export function brokenAssumption({ nodes, traitors: { length }, means, withstands }: State): string | null {
+  if (length === 0) return null;
+  const traitors = counted(length, 'traitor');
+  if (means === 'spoken' && nodes <= 3 * length)
+    return `With oral messages, ${traitors} ${plural(length, 'requires', 'require')} ${3 * length + 1} generals, not ${nodes}.`;
+  if (length > withstands) return `${traitors} require ${length + 1} rounds, not ${withstands + 1}.`;
+  if (means === 'spoken' && nodes <= 3 * withstands)
+    return `With oral messages, ${withstands + 1} rounds require ${3 * withstands + 1} generals. Choose ${length + 1} rounds.`;
+  return null;
+}
+
+/** The outcome, and the assumption that failed, if any. */
+export function verdictOf(state: State): string {
+  const execution = executionOf(state);
+  const assumption = brokenAssumption(state);
+  if (assumption === null) return outcomeOf(execution);
+  const isHarmless = execution.agreement && execution.validity;
+  return `${outcomeOf(execution)} ${isHarmless ? 'That was not guaranteed. ' : ''}${assumption}`;
+}
+
+function outcomeOf({ agreement, validity, decisions, traitors }: OrderExecution): string {
   const loyal = decisions.flatMap((order, general) => (order === null || general === 0 ? [] : [{ order, general }]));
   if (loyal.length === 0) return 'No lieutenant is loyal, so agreement is trivial.';
   if (!agreement) {
@@ -67,12 +87,12 @@ export function verdictOf({ agreement, validity, decisions, traitors }: OrderExe
       const generals = loyal.filter(({ order }) => order === wanted).map(({ general }) => general);
       return `${generals.join(' and ')} ${plural(generals.length, `${wanted}s`, wanted)}`;
     };
-    return `Split: ${sideOf('attack')}, ${sideOf('retreat')}. The traitors have won.`;
+    return `Split: ${sideOf('attack')}, ${sideOf('retreat')}.`;
   }
   const many = loyal.length === 2 ? 'Both loyal lieutenants' : `All ${loyal.length} loyal lieutenants`;
   const { order } = loyal[0]!;
   const does = plural(loyal.length, `The loyal lieutenant ${order}s`, `${many} ${order}`);
-  if (!validity) return `${does}, against the order of a loyal commander. The traitors have won.`;
+  if (!validity) return `${does}, against the order of a loyal commander.`;
   const traitorsText = traitors.length === 0 ? '' : ` ${counted(traitors.length, 'traitor')} did no harm.`;
   return `${does}${traitors.includes(0) ? ', though the commander is a traitor' : ', as ordered'}.${traitorsText}`;
 }

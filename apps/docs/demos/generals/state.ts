@@ -64,6 +64,7 @@ function changed(state: State, action: Exclude<Action, { type: 'round' }>): Stat
   switch (action.type) {
     case 'generals': {
       const traitors = state.traitors.filter((general) => general < action.nodes);
+      if (traitors.length === action.nodes) throw new RangeError('One general must stay loyal.');
       return { ...state, nodes: action.nodes, traitors };
     }
     case 'order':

@@ -25,7 +25,7 @@ function add(): void {
   <form class="ring-add" @submit.prevent="add">
     <label
       >New node
-      <input v-model="id" type="text" :maxlength="MAX_ID_LENGTH" autocomplete="off" spellcheck="false" /></label
+      <input v-model="id" type="text" autocomplete="off" spellcheck="false" /></label
     >
     <label
       >weight

@@ -11,7 +11,7 @@ import Compare from './Compare.vue';
 import { codeFor } from './code.js';
 import { hashRingDemo } from './demo.js';
 import FollowKey from './FollowKey.vue';
-import KeyList from './KeyList.vue';
+import Keys from './Keys.vue';
 import NodeTable from './NodeTable.vue';
 import Picture from './Picture.vue';
 import PlanTable from './PlanTable.vue';
@@ -38,8 +38,9 @@ const linkNote = computed(() => {
 });
 
 function use(next: KeySource | undefined): void {
+  // This saves the goals that were reached with the earlier keys, so it comes first.
+  run.setOptions({ ...run.options.value, ownKeys: next !== undefined });
   source.value = next ?? bundled;
-  run.setOptions({ ...run.options.value, ownKeys: source.value.own });
   key.value = source.value.keySet(run.options.value.field).keys[0]!;
 }
 </script>
@@ -60,7 +61,7 @@ function use(next: KeySource | undefined): void {
     <PlanTable :run="run" :measure="measure" />
     <div class="kit-two ring-pair">
       <FollowKey v-model="key" :run="run" :measure="measure" />
-      <KeyList :run="run" :source="source" @use="use" />
+      <Keys :run="run" :source="source" @use="use" />
     </div>
   </DemoFrame>
 </template>

@@ -51,7 +51,7 @@ function nextKey(): void {
       <text font-weight="600">owner: {{ lookup.owner }}</text>
     </SmallRing>
     <template #controls>
-      <label>Key <input v-model="key" type="text" maxlength="100" autocapitalize="off" spellcheck="false" /></label>
+      <label>Key <input v-model="key" type="text" autocapitalize="off" spellcheck="false" /></label>
       <button type="button" class="kit-button primary" @click="nextKey">Another key</button>
     </template>
   </WidgetFrame>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Each node's weight and its actual and expected share. The bars show the effect of the last event. */
 import { computed, nextTick, ref } from 'vue';
+import { isRepeatedClick } from '../kit/click.js';
 import { number } from '../kit/format.js';
 import type { HashRingRun } from './demo.js';
 import { percent } from './narration.js';
@@ -130,7 +131,7 @@ const reasons = computed(
               class="kit-button small"
               :disabled="removalError(id) !== undefined"
               :aria-label="`Remove ${id}`"
-              @click="remove(id)"
+              @click="isRepeatedClick($event) || remove(id)"
               >Remove</button
             >
           </td>

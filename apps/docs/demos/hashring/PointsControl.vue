@@ -11,7 +11,9 @@ const reason = computed(() => refusal(state.value, { type: 'points', pointsPerNo
 
 <template>
   <fieldset class="kit-choices" :disabled="reason !== undefined">
-    <legend>Points per node <span class="kit-quiet">(the package’s default is 512)</span></legend>
+    <legend
+      >Virtual nodes per node <span class="kit-quiet">(points on the ring; the package’s default is 512)</span></legend
+    >
     <label v-for="points in POINT_STEPS" :key="points">
       <input
         type="radio"

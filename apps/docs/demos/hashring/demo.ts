@@ -43,7 +43,7 @@ function label(action: Action): string {
     case 'strategy':
       return strategyOf(action.strategy).title;
     case 'points':
-      return counted(action.pointsPerNode, 'point');
+      return counted(action.pointsPerNode, 'virtual node');
   }
 }
 
@@ -62,7 +62,7 @@ function goals(source: KeySource): Goal<Action, State>[] {
     {
       id: 'sole-heir',
       title: 'Make one node inherit the whole load of a removed node.',
-      hint: 'Give each node a single point, then remove a node while at least two others are left.',
+      hint: 'Give each node a single virtual node, then remove a node while at least two others are left.',
       reachedBy: (before, action, after) =>
         action.type === 'remove' &&
         after.nodes.length >= 2 &&
@@ -81,7 +81,7 @@ function goals(source: KeySource): Goal<Action, State>[] {
     {
       id: 'strong-node',
       title: 'Add a node with twice the capacity, and give it twice the share, within 10 %.',
-      hint: 'Weight 2, and enough points that the shares are even.',
+      hint: 'Weight 2, and enough virtual nodes that the shares are even.',
       reachedBy: (_before, action, after) => {
         if (action.type !== 'add' || action.weight !== 2) return false;
         const load = loads(after).at(-1)!;

@@ -25,7 +25,7 @@ export function narrate(measure: Measure, before: State, action: Action, after: 
       return `${strategyOf(action.strategy).title} places the keys now: ${moved}, though no node came or went. Changing the strategy is itself a migration.`;
     case 'points': {
       const [was, is] = [before, after].map((state) => maxOverExpected(measure.loads(state, unit)));
-      return `${counted(action.pointsPerNode, 'point')} per node: ${moved}; the fullest node holds ${is!.toFixed(2)} times its share, ${was!.toFixed(2)} before.`;
+      return `${counted(action.pointsPerNode, 'virtual node')} per node: ${moved}; the fullest node holds ${is!.toFixed(2)} times its share, ${was!.toFixed(2)} before.`;
     }
   }
 }

@@ -2,7 +2,7 @@
  * The measurements on the keys: how many each node holds, and how many a change moved. Shares are of the keys counted, each
  * once, or as often as the list names it.
  */
-import type { KeySet } from './keys.js';
+import type { KeySet } from '../kit/keys.js';
 import type { State } from './state.js';
 import { strategyOf } from './strategies.js';
 

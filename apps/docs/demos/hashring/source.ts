@@ -1,5 +1,5 @@
 /** The text that keys are taken from, and what has been measured on it so far. */
-import { type Field, type KeySet, keysOf } from './keys.js';
+import { type Field, type KeySet, keysOf } from '../kit/keys.js';
 import { Measure } from './report.js';
 
 export class KeySource {

@@ -1,5 +1,5 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import type { Field } from './keys.js';
+import type { Field } from '../kit/keys.js';
 import type { Unit } from './report.js';
 import { type DemoNode, STRATEGIES, type StrategyName, strategyOf } from './strategies.js';
 
@@ -107,7 +107,7 @@ export function refusal(state: State, action: Action): string | undefined {
         return `${strategyOf(action.strategy).title} does not support weights: set them all to 1 first.`;
       return undefined;
     case 'points':
-      if (state.strategy !== 'ring') return `Only a ring has points; this is ${title}.`;
+      if (state.strategy !== 'ring') return `Only a ring has virtual nodes; this is ${title}.`;
       return undefined;
   }
 }
@@ -188,6 +188,6 @@ function readStrategy(value: unknown): StrategyName {
 
 function readPoints(value: unknown): number {
   if (!POINT_STEPS.includes(value as number))
-    throw new RangeError(`Points per node must be one of ${POINT_STEPS.join(', ')}.`);
+    throw new RangeError(`Virtual nodes per node must be one of ${POINT_STEPS.join(', ')}.`);
   return value as number;
 }

@@ -1,18 +1,20 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
 import { number, percent } from '../kit/format.js';
+import KeyInput from '../kit/KeyInput.vue';
 import { type HllRun, PART_TITLES } from './demo.js';
 import { visitorsIn } from './sketches.js';
-import { COUNTS, isWord, MAX_SEED, MAX_WORD_LENGTH, PARTS, PRECISIONS } from './state.js';
+import { COUNTS, MAX_SEED, PARTS, PRECISIONS } from './state.js';
 
 const props = defineProps<{ run: HllRun }>();
+const emit = defineEmits<{ list: [text: string] }>();
 const state = computed(() => props.run.state.value);
 const text = ref('');
-const ready = computed(() => isWord(text.value.trim()));
+const ready = computed(() => text.value.trim() !== '');
 function add(): void {
   if (!ready.value) return;
   props.run.act({ type: 'word', word: text.value.trim() });
-  text.value = '';
+  if (props.run.errorMessage.value === '') text.value = '';
 }
 </script>
 
@@ -40,15 +42,7 @@ function add(): void {
     <form class="hll-word" @submit.prevent="add">
       <label
         >Add a visitor to day A
-        <input
-          v-model="text"
-          type="text"
-          placeholder="Name"
-          :maxlength="MAX_WORD_LENGTH"
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
+        <KeyInput v-model="text" placeholder="Name" @list="emit('list', $event)" /></label
       >
       <button type="submit" class="kit-button" :disabled="!ready">Add</button>
     </form>

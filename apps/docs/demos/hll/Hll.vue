@@ -1,14 +1,16 @@
 <script setup lang="ts">
 /** The page of the HyperLogLog: wires the pure parts to the kit's frame. */
-import { computed, shallowRef } from 'vue';
+import { computed, ref, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import { number } from '../kit/format.js';
 import GoalList from '../kit/GoalList.vue';
+import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.js';
 import Answers from './Answers.vue';
 import { codeFor } from './code.js';
 import { hllDemo } from './demo.js';
 import Feed from './Feed.vue';
+import { compareCount } from './own-keys.js';
 import './hll.css';
 import Registers from './Registers.vue';
 import { rowsOf } from './sketches.js';
@@ -16,6 +18,7 @@ import Trials from './Trials.vue';
 
 const demo = shallowRef(hllDemo);
 const run = useRun(demo);
+const ownKeys = ref<InstanceType<typeof OwnKeys>>();
 const code = computed(() => codeFor(run.state.value));
 const firstDay = computed(() => rowsOf(run.state.value)[0]!);
 </script>
@@ -30,11 +33,16 @@ const firstDay = computed(() => rowsOf(run.state.value)[0]!);
     <div class="kit-two">
       <Registers :run="run" />
       <div class="hll-side">
-        <Feed :run="run" />
+        <Feed :run="run" @list="ownKeys?.open($event)" />
         <GoalList :goals="demo.goals" :run="run" />
       </div>
     </div>
     <Answers :run="run" />
+    <OwnKeys
+      ref="ownKeys"
+      :compare="(keys) => compareCount(keys, run.state.value.precision)"
+      :settings="[run.state.value.precision]"
+    />
     <Trials :run="run" />
   </DemoFrame>
 </template>

@@ -1,7 +1,7 @@
 /** The HyperLogLog demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
 import { digestOf } from '../kit/digest.js';
-import { counted, number, percent } from '../kit/format.js';
+import { abridged, counted, number, percent } from '../kit/format.js';
 import type { Demo, Goal } from '../kit/run.js';
 import type { RunInPage } from '../kit/use-run.js';
 import { countRaised, landingOf, type Row, rowsOf, sketchOf } from './sketches.js';
@@ -67,7 +67,7 @@ function narrate(before: State, action: Action, after: State): string {
       const { index, rank } = landingOf(action.word, after.precision);
       const was = sketchOf(before, 'a').registers()[index]!;
       const effect = was >= rank ? `stays at ${was}` : `rises from ${was} to ${rank}`;
-      return `The hash of “${action.word}” selects register ${index}. Its next 1 bit is at position ${rank}, called its rank, so the register ${effect}.`;
+      return `The hash of “${abridged(action.word)}” selects register ${index}. Its next 1 bit is at position ${rank}, called its rank, so the register ${effect}.`;
     }
     case 'again':
       return 'The same visitors came again: no register rose, and the estimate is unchanged. Duplicates and order have no effect.';

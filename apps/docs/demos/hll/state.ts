@@ -1,5 +1,5 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
 
 /** Visitors who came on the first day only, on the second only, on both. */
 export type Part = 'a' | 'b' | 'both';
@@ -40,7 +40,6 @@ export const PARTS: readonly Part[] = ['a', 'b', 'both'];
 export const ESTIMATORS: readonly Estimator[] = ['improved', 'best'];
 export const MAX_COUNT = 100_000;
 export const MAX_WORDS = 50;
-export const MAX_WORD_LENGTH = 40;
 export const MAX_SEED = 9_999;
 
 /** With 13 visitors, each of the next few raises a register, so the first clicks have a visible effect. */
@@ -89,9 +88,7 @@ export function readAction(value: unknown): Action {
         count: oneOf('The number of visitors', count, COUNTS),
       };
     case 'word':
-      if (typeof word !== 'string' || !isWord(word))
-        throw new RangeError(`A word has 1 to ${MAX_WORD_LENGTH} characters.`);
-      return { type, word };
+      return { type, word: readKey(word) };
     case 'again':
       return { type };
     case 'precision':
@@ -111,7 +108,3 @@ export function readOptions(value: unknown): Options {
   const count = (one: unknown): number => integerIn('A number of visitors', one, 0, MAX_COUNT);
   return { precision: oneOf('The precision', precision, PRECISIONS), a: count(a), b: count(b), both: count(both) };
 }
-
-/** Whether `text` can be counted. */
-export const isWord = (text: string): boolean =>
-  text.trim() === text && text.length >= 1 && text.length <= MAX_WORD_LENGTH && !/\p{C}/u.test(text);

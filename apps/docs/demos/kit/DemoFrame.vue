@@ -13,6 +13,7 @@ import type { Demo } from './run.js';
 import SpeedSelect from './SpeedSelect.vue';
 import type { Play } from './use-play.js';
 import type { RunInPage } from './use-run.js';
+import { useSize } from './use-size.js';
 
 const props = defineProps<{
   demo: Demo<O, A, S>;
@@ -52,6 +53,8 @@ const isLaidOut = computed(
 );
 
 const frame = ref<HTMLElement>();
+const bar = ref<HTMLElement>();
+const { height: barHeight } = useSize(bar);
 /**
  * Whether the user last interacted with this demo. Focus is unreliable, because it is lost when a pressed button
  * becomes disabled.
@@ -112,11 +115,11 @@ onBeforeUnmount(() => away.abort());
     ref="frame"
     class="kit"
     aria-label="Demo"
-    :style="play && { '--beat': `${play.tickMs.value}ms` }"
+    :style="{ '--bar-height': `${barHeight}px`, '--beat': play && `${play.tickMs.value}ms` }"
     @input.capture="dismissError"
     @change="undoRefusedChange"
   >
-    <div class="kit-now">
+    <div ref="bar" class="kit-now">
       <div class="kit-status">
         <p class="kit-event">{{ position ?? counter }}</p>
         <slot name="status" />

@@ -5,7 +5,7 @@ import { line, pathTo, START } from './history.js';
 import type { Goal } from './run.js';
 import type { RunInPage } from './use-run.js';
 
-/** Lists the goals and marks those reached on any branch, or before a reset. */
+/** Lists the goals and marks those reached on any branch, or in an earlier run. */
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S>; isFolded?: boolean }>();
 
 const reached = computed(() => props.run.reached.value);

@@ -19,6 +19,9 @@ async function load(): Promise<void> {
 }
 
 onMounted(() => {
+  // Only a loaded demo keeps its run in the address, and a reload may restore a scroll position below the demo.
+  if (location.hash.startsWith('#run=')) return void load();
+
   observer = new IntersectionObserver((entries) => {
     if (entries.some((entry) => entry.isIntersecting)) void load();
   });

@@ -11,6 +11,7 @@ import type { RunInPage } from './use-run.js';
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S> }>();
 
 const done = ref<readonly string[]>([]);
+watch(props.run.earlierGoals, (ids) => (done.value = [...new Set([...done.value, ...ids])]), { immediate: true });
 /** A loaded solution counts once the user has stepped to its end. */
 watch(
   props.run.history,

@@ -39,9 +39,12 @@ export function bytes(count: number): string {
   return unit === 0 ? counted(count, 'byte') : `${Number(value.toPrecision(3))} ${units[unit]}`;
 }
 
+/** A key for a sentence or a label. A long one keeps both ends, because keys often share a prefix. */
+export const abridged = (key: string): string => key.replace(/^(.{24}).{8,}(.{16})$/su, '$1…$2');
+
 /** `“a”, “b” and “c”`; after `max` of them, how many more. */
 export function quoted(words: readonly string[], max = 4): string {
-  const names = words.slice(0, max).map((word) => `“${word}”`);
+  const names = words.slice(0, max).map((word) => `“${abridged(word)}”`);
   if (words.length > max) names.push(`${words.length - max} more`);
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

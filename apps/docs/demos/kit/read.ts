@@ -22,3 +22,17 @@ export function integerIn(what: string, value: unknown, min: number, max: number
 /** A step that this version does not know. */
 export const unknownStep = (type: unknown): RangeError =>
   new RangeError(`This link holds a step that the demo does not know (“${String(type)}”).`);
+
+/** A link holds every key that was typed, which limits their length. */
+export const MAX_TYPED_KEY_LENGTH = 200;
+
+/** A key that the reader has typed. */
+export function readKey(value: unknown): string {
+  if (typeof value !== 'string' || value.trim() === '') throw new RangeError('A key is a text that is not blank.');
+  if (value.length > MAX_TYPED_KEY_LENGTH) {
+    throw new RangeError(
+      `This field takes ${MAX_TYPED_KEY_LENGTH} characters at most, and the key has ${value.length}.`,
+    );
+  }
+  return value;
+}

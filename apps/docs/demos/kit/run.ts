@@ -53,7 +53,7 @@ export interface Run<Options, Action> {
   readonly version: number;
   readonly options: Options;
   readonly history: History<Action>;
-  /** IDs of the goals that were reached before a reset, which the history no longer shows. */
+  /** IDs of the goals that were reached in earlier runs, which the history no longer shows. */
   readonly earlierGoals?: readonly string[];
   /** Digest of the state that the link showed when it was made. */
   readonly digest?: string;

@@ -25,7 +25,7 @@ export interface RunInPage<O, A, S> {
   readonly action: ComputedRef<A | undefined>;
   readonly sentence: ComputedRef<string>;
   readonly reached: ComputedRef<Map<Goal<A, S>, number>>;
-  /** IDs of the goals that were reached before the last reset. */
+  /** IDs of the goals that were reached in earlier runs: before a reset, or with other options. */
   readonly earlierGoals: Readonly<ShallowRef<readonly string[]>>;
   /** Goals with a failed attempt, and the explanation for each. */
   readonly tries: ComputedRef<Map<Goal<A, S>, string>>;
@@ -115,6 +115,13 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     move(candidate);
   }
 
+  /** New options discard the verdicts on the goals, so the reached ones are saved first. */
+  function setOptions(next: O): void {
+    const reachedIds = [...reached.value.keys()].map(({ id }) => id);
+    earlierGoals.value = [...new Set([...earlierGoals.value, ...reachedIds])];
+    options.value = next;
+  }
+
   function load(next: unknown, actions: readonly A[]): void {
     const read = demo.value.readOptions(next);
     const isOther = JSON.stringify(read) !== JSON.stringify(options.value);
@@ -123,7 +130,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       errorMessage.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
       return;
     }
-    if (isOther) options.value = read;
+    if (isOther) setOptions(read);
     move({ ...actions.reduce<History<A>>(record, { ...before, at: START }), at: START });
   }
 
@@ -135,14 +142,12 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
 
   function begin(next: O): void {
     // A copy gives the new history its own `Replay`, which caches states by step number.
-    options.value = { ...next };
+    setOptions({ ...next });
     chosenGoal.value = null;
     move(emptyHistory());
   }
 
   function reset(): void {
-    const reachedIds = [...reached.value.keys()].map(({ id }) => id);
-    earlierGoals.value = [...new Set([...earlierGoals.value, ...reachedIds])];
     begin(options.value);
     resetCount.value++;
   }
@@ -184,18 +189,24 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     return PREFIX + encoded(history.value, demo.value.hasDigestInLink === true ? digest.value : undefined);
   }
 
-  const onHashChange = (): void => readAddress();
+  /** Replaces the URL in place: the browser's back button leaves the page, and the demo's goes back one step. */
+  function writeAddress(): void {
+    window.history.replaceState(window.history.state, '', address() || location.pathname + location.search);
+  }
+
+  function onHashChange(): void {
+    if (location.hash.startsWith(PREFIX) || location.hash.startsWith(GOAL)) {
+      readAddress();
+    } else if (address() !== '') {
+      // A heading's anchor has replaced the run, which a reload would lose.
+      writeAddress();
+    }
+  }
+
   onMounted(() => {
     readAddress();
     addEventListener('hashchange', onHashChange);
-    // Replace the URL in place: the browser's back button leaves the page, and the demo's goes back one step.
-    watch(
-      [history, options],
-      () =>
-        void nextTick(() =>
-          window.history.replaceState(window.history.state, '', address() || location.pathname + location.search),
-        ),
-    );
+    watch([history, options], () => void nextTick(writeAddress));
   });
   onBeforeUnmount(() => removeEventListener('hashchange', onHashChange));
 
@@ -218,9 +229,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     forward: () => move(forward(history.value)),
     goTo: (step) => move(goTo(history.value, step)),
     reset,
-    setOptions: (next) => {
-      options.value = next;
-    },
+    setOptions,
     begin,
     load,
     choose,

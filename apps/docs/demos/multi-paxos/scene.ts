@@ -51,7 +51,7 @@ export const multiPaxosScene: Scene<MultiPaxosTypes> = {
   timeoutTitle: (node) => TIMEOUTS[stateIn(node).role],
   isFused: true,
   begin,
-  playsThrough: true,
+  playsThrough: () => true,
   isStop: (before, after) => stepsBy(before, after, stateIn).some((step) => chosenIn(step).length > 0),
   intro: 'No node leads yet. Each ring is an election timer. Press Play.',
   tour,

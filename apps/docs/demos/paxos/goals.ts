@@ -62,6 +62,7 @@ export const goals: readonly SceneGoal<PaxosTypes>[] = [
     title: 'Let the votes of a fast round differ, and have a value chosen all the same.',
     hint: 'Under “Other variants” there is one with a fast round. Two acceptors get red first, the others blue; then a1 settles it.',
     reachedBy: (before, _action, after) =>
+      after.variant.id === 'fast' &&
       !isChosen(before) &&
       isChosen(after) &&
       new Set(

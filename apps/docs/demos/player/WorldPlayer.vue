@@ -15,6 +15,7 @@ import { line, pathTo } from '../kit/history.js';
 import { usePlay } from '../kit/use-play.js';
 import { useRun } from '../kit/use-run.js';
 import { useSelection } from '../kit/use-selection.js';
+import { useSize } from '../kit/use-size.js';
 import { readAct, worldActions } from './acts.js';
 import { nextAutomaticEvent } from './automatic-events.js';
 import BrokenBanner from './BrokenBanner.vue';
@@ -133,6 +134,8 @@ const toggleLink = (from: string, to: string): void => {
 const GREY = 9;
 
 const cards = ref<HTMLElement>();
+const table = ref<HTMLElement>();
+const { height: tableHeight } = useSize(table);
 const isControlling = ref(false);
 /** Further panels stay hidden until the user has finished or left the tour, or opened the controls. */
 const isExploring = ref(false);
@@ -187,9 +190,9 @@ const choose = (variant: string): void => run.begin({ variant });
           <InvariantVerdict :violation="violation" />
         </template>
       </div>
-      <div ref="cards">
+      <div ref="cards" :style="{ '--table-height': `${tableHeight}px` }">
         <template v-if="hasTour">
-          <slot name="state" :stage="stage" />
+          <div ref="table" :class="{ 'player-pinned': isControlling }"><slot name="state" :stage="stage" /></div>
           <InvariantVerdict :violation="violation" />
         </template>
         <component

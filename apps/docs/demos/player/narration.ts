@@ -43,6 +43,7 @@ export function what<V extends ProtocolTypes>(scene: Scene<V>, before: Stage<V>,
     case 'crash': {
       const { survivors } = action;
       const { inFlight } = before.world.nodes.get(action.node)!.disk;
+      if (inFlight === 0) return `${action.node} crashes.`;
       if (survivors === 0) return `${action.node} crashes and loses its unflushed writes.`;
       if (survivors === inFlight) return `${action.node} crashes just after its pending flush reached the disk.`;
       return `${action.node} crashes after ${survivors} of its ${inFlight} pending records reached the disk.`;

@@ -14,7 +14,7 @@ export function rulesOf<V extends ProtocolTypes>(scene: Scene<V>): Rules<string,
   const begin = (stage: Stage<V>): string | null =>
     scene.begin === undefined ? beginning(scene, stage) : scene.begin(stage);
   return {
-    next: (stage) => nextAutomaticEvent(stage) ?? (scene.playsThrough === true ? begin(stage) : null),
+    next: (stage) => nextAutomaticEvent(stage) ?? (scene.playsThrough?.(stage) === true ? begin(stage) : null),
     begin,
     caption: (before, action, after) => captionOf(scene, before, readAct(action), after),
     isStop(before, after) {

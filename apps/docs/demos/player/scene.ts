@@ -126,8 +126,8 @@ export interface Scene<V extends ProtocolTypes> {
    * request.
    */
   begin?(stage: Stage<V>): string | null;
-  /** When idle, Play continues with `begin`, and stops only at `isStop`. By default it also stops when idle. */
-  readonly playsThrough?: boolean;
+  /** Whether Play continues with `begin` when this stage is idle. By default it stops. */
+  playsThrough?(stage: Stage<V>): boolean;
   /** Whether Play stops after this event. Default: when a node becomes leader. */
   isStop?(before: Stage<V>, after: Stage<V>): boolean;
 }

@@ -1,6 +1,6 @@
 /** Tracks whether a run follows its scene's tour, and guides Play along it. */
 import type { ProtocolTypes } from '@dsys/core';
-import { type ComputedRef, computed, shallowRef } from 'vue';
+import { type ComputedRef, computed, ref, shallowRef, watch } from 'vue';
 import { type History, line, pathTo, START } from '../kit/history.js';
 import type { Guide } from '../kit/use-play.js';
 import type { RunInPage } from '../kit/use-run.js';
@@ -27,11 +27,20 @@ export function useTour<V extends ProtocolTypes>(
   const script = moves.flatMap(({ actions }) => actions);
   /** The history's steps after the tour last moved. While they are unchanged, the tour outranks newer branches. */
   const chosen = shallowRef<History<string>['steps'] | null>(null);
+  /** Whether the reader added the latest step. The run is then the reader's, even if the tour has the same step. */
+  const isByHand = ref(false);
+  watch(
+    () => run.history.value.steps,
+    (steps, before) => {
+      isByHand.value = steps.length === before.length + 1 && before.at(-1) === steps.at(-2);
+    },
+    { flush: 'sync' },
+  );
 
   /** The number of moves done, or null if the run has left the tour or is in the middle of a move. */
   const done = computed(() => {
     const history = run.history.value;
-    if (moves.length === 0 || run.options.value.variant !== scene.variants[0]!.id) return null;
+    if (isByHand.value || moves.length === 0 || run.options.value.variant !== scene.variants[0]!.id) return null;
     const path = pathTo(history);
     // The steps ahead count too, so that a loaded solution plays instead of the tour.
     const compared = history.steps === chosen.value ? path : line(history).slice(0, script.length);
@@ -45,6 +54,7 @@ export function useTour<V extends ProtocolTypes>(
   function perform({ actions }: { readonly actions: readonly string[] }): void {
     for (const action of actions) run.act(action);
     chosen.value = run.history.value.steps;
+    isByHand.value = false;
   }
 
   return {

@@ -43,8 +43,13 @@ const active = computed(() => (action.value !== undefined && 'client' in action.
               <Carts :values="state.reads[client]?.values ?? []" :empty="state.reads[client] ? 'empty' : 'nothing'" />
             </div>
             <p class="quorum-buttons">
-              <button type="button" class="kit-button small" @click="run.act({ type: 'add', client })"
-                >Add {{ nextItem(state) }}<span class="visually-hidden"> as {{ client }}</span></button
+              <button
+                type="button"
+                class="kit-button small"
+                :disabled="!nextItem(state)"
+                @click="run.act({ type: 'add', client })"
+                >{{ nextItem(state) ? `Add ${nextItem(state)}` : 'No items left'
+                }}<span class="visually-hidden"> as {{ client }}</span></button
               >
               <button type="button" class="kit-button small" @click="run.act({ type: 'read', client })"
                 >Read<span class="visually-hidden"> as {{ client }}</span></button

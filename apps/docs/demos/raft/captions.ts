@@ -1,6 +1,8 @@
 /** Short captions and message labels for Raft. */
 import type { RaftMessage, RaftState, RaftTypes } from '@dsys/raft';
+import type { Act } from '../player/acts.js';
 import type { Brief } from '../player/captions.js';
+import type { Stage } from '../player/scene.js';
 import { type Step, stepsBy } from '../player/states.js';
 import { stateOf } from './broken.js';
 import { firstTruncated, labelOfMessage } from './narration.js';
@@ -9,7 +11,7 @@ export const brief: Brief<RaftTypes> = {
   headline: (before, after, act) =>
     stepsBy(before, after, ({ executor }) => stateOf(executor!.core), act)
       .map((step) => roleChange(step) ?? logChange(step) ?? voteChange(step))
-      .find((text) => text !== null) ?? null,
+      .find((text) => text !== null) ?? heartbeat(before, act),
   label(message) {
     const label = shortLabel(message);
     if (label === null) return labelOfMessage(message);
@@ -18,6 +20,13 @@ export const brief: Brief<RaftTypes> = {
 };
 
 type RaftStep = Step<RaftTypes, Readonly<RaftState>>;
+
+/** The timer of a leader is not an election timer. */
+function heartbeat({ world }: Stage<RaftTypes>, act: Act): string | null {
+  if (act.type !== 'timeout') return null;
+  const { id, role } = stateOf(world.nodes.get(act.node)!.executor!.core);
+  return role === 'leader' ? `${id} sends heartbeats.` : null;
+}
 
 function roleChange({ was, is }: RaftStep): string | null {
   const { id, role, term } = is;

@@ -4,6 +4,7 @@ import { nextLetter } from '../player/clients.js';
 import type { NodeLook, Scene, Variant } from '../player/scene.js';
 import { stateOf } from './broken.js';
 import { brief } from './captions.js';
+import { isElectionDue } from './election.js';
 import { goals } from './goals.js';
 import { configurationList, isKnown, memberRequest, nonVoterRole } from './members.js';
 import { changesOf, labelOfMessage, ROLES } from './narration.js';
@@ -140,6 +141,7 @@ export const raftScene: Scene<RaftTypes> = {
   ],
   askTitle: (op) => memberRequest(op as Op) ?? 'something else',
   isShown: isKnown,
+  playsThrough: isElectionDue,
   canRot: true,
   restarts: restartsOf,
   timeoutTitle: ({ executor }) => (stateOf(executor!.core).role === 'leader' ? 'Heartbeat' : 'Time out'),

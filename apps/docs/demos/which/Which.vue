@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The questions one after the other, then the package with its settings and the experiment that supports them. */
 import { withBase } from 'vitepress';
-import { computed, ref } from 'vue';
+import { computed, onMounted, ref } from 'vue';
+import { load, save } from '../../runner/storage.js';
 import { ANSWERS, type Picks, pathOf, QUESTIONS } from './choose.js';
 
 const picks = ref<Picks>({});
@@ -9,7 +10,14 @@ const path = computed(() => pathOf(picks.value));
 const answer = computed(() => (path.value.answer === null ? null : ANSWERS[path.value.answer]!));
 const pick = (question: string, leads: string): void => {
   picks.value = { ...picks.value, [question]: leads };
+  save(`which:${question}`, leads);
 };
+onMounted(() => {
+  for (const [id, { choices }] of Object.entries(QUESTIONS)) {
+    const saved = choices.find(({ leads }) => leads === load(`which:${id}`));
+    if (saved !== undefined) pick(id, saved.leads);
+  }
+});
 const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0]!;
 </script>
 

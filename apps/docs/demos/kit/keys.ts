@@ -1,8 +1,8 @@
 /**
- * Keys to place: from the bundled log, or from a list that the reader pastes or drops. Text in, distinct keys out;
+ * Keys for the ring and the sketches: from the bundled log, or from a list that the reader pastes or drops. Text in, distinct keys out;
  * nothing here keeps or sends anything.
  */
-import { counted } from '../kit/format.js';
+import { counted } from './format.js';
 
 /** The part of a log line that is the key. A plain list has only `line`. */
 export type Field = 'path' | 'client' | 'line';
@@ -12,6 +12,8 @@ export interface KeySet {
   readonly keys: readonly string[];
   /** How many lines named each key. */
   readonly counts: Uint32Array;
+  /** The key of each line, in order. */
+  readonly stream: readonly string[];
   readonly lines: number;
   /** The fields that the text offers, the best one first. */
   readonly fields: readonly Field[];
@@ -37,6 +39,7 @@ export function keysOf(text: string, wanted?: Field): KeySet {
 
   const indexOf = new Map<string, number>();
   const counts: number[] = [];
+  const stream: string[] = [];
   let unread = 0;
   for (const line of lines) {
     const key = keyOf(line, field);
@@ -45,6 +48,7 @@ export function keysOf(text: string, wanted?: Field): KeySet {
       const index = indexOf.get(key) ?? counts.push(0) - 1;
       indexOf.set(key, index);
       counts[index]!++;
+      stream.push(key);
     }
   }
   const notes = [
@@ -56,7 +60,8 @@ export function keysOf(text: string, wanted?: Field): KeySet {
   return {
     keys: [...indexOf.keys()],
     counts: Uint32Array.from(counts),
-    lines: lines.length - unread,
+    stream,
+    lines: stream.length,
     fields,
     field,
     note: notes.filter(Boolean).join(' '),
