@@ -85,6 +85,10 @@ describe('check a history', () => {
     );
   });
 
+  test('an empty board is linearizable', () => {
+    expect(play({ type: 'clear' }).said).toBe('An empty board. It is linearizable.');
+  });
+
   test('bars that touch overlap', () => {
     const { state } = play(load('sequential'), change('sequential', 1, { start: 8 }));
     expect(checkBoard(state).linear.verdict).toBe('ok');
