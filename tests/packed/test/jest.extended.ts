@@ -173,10 +173,9 @@ describe.each(['forbidden', 'simulated'])('a simulation with %s globals', (globa
     expect((await run({ start })).violation.detail).toMatch(/^a: Error: broken/);
   });
 
-  test.each([{}, null])('warns of a failed expect on %j in workload.ask', async (answer) => {
-    const warn = jest.spyOn(console, 'warn').mockImplementation(() => {});
-    await run({ ask: () => expect(answer).toMatchObject(OK) });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('failed assertion'), expect.any(Error)]]);
+  test.each([{}, null])('reports a failed expect on %j in workload.ask as a violation', async (answer) => {
+    const { violation } = await run({ ask: () => expect(answer).toMatchObject(OK) });
+    expect(violation.detail).toContain('toMatchObject');
   });
 
   test.each([{ doNotFake: ['setImmediate'] }, {}])('is the same under useFakeTimers(%j)', async (options) => {

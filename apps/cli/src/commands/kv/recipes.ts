@@ -29,7 +29,7 @@ export const jobsCommand: CommandSpec<ConnectionOptions> = {
   summary: 'list the scheduled jobs and their last runs',
   description:
     'Lists the jobs of cron() and kv.every(), each with its current or last run, followed by the errors of those runs. ' +
-    'Times are in UTC. Instances before version 0.3 record only the last tick.',
+    'Times are in UTC.',
   operands: [PREFIX],
   options: connectionOptions(),
   json: 'one JSON object per job: kind "dsys-kv-job"',

@@ -29,7 +29,7 @@ export const activateCommandOf = (family: LogFamily): CommandSpec<OperatorOption
     if (!release) {
       throw inputError(
         `the leader, ${showText(leader.status.id)}, has no releases`,
-        'Only a replicate() service with commands has them, from version 0.3 of the library.',
+        'Only a replicate() service with commands has them.',
       );
     }
 

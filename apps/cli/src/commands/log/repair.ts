@@ -92,7 +92,7 @@ async function memberUrl(operators: Operators): Promise<string> {
   if (found.status!.service?.repair !== undefined) return found.url;
   throw inputError(
     `${showText(found.status!.id)} does not support repairs`,
-    'Only replicate() services, shards and the key-value store do, from version 0.6 of the library.',
+    'Only replicate() services, shards and the key-value store do.',
   );
 }
 

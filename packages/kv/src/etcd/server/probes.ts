@@ -29,7 +29,7 @@ export function probePages(member: KvMember): [string, Page][] {
     ['/health', health],
     ...checkPages('/livez', { serializable_read: running }),
     ...checkPages('/readyz', {
-      data_corruption: () => member.health().warnings.find(({ code }) => code === 'diverged')?.detail ?? '',
+      data_corruption: () => member.health().reasons.find(({ code }) => code === 'excluded')?.detail ?? '',
       serializable_read: running,
       linearizable_read: readable,
     }),

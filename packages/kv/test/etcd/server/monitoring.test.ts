@@ -35,14 +35,17 @@ test('the Auth service reports that there are no users', async () => {
     expect(await call(method)).toHaveProperty('header');
 });
 
-test('/readyz lists its checks, and fails on a member that has diverged', async () => {
+test('/readyz lists its checks, and fails only on a member that a divergence excludes', async () => {
   const { url, member } = await serve();
   expect(await get(`${url}/readyz?verbose`)).toEqual([
     200,
     '[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\nok\n',
   ]);
-  const health = { ...member.health(), warnings: [{ code: 'diverged', detail: 'differs' }] };
-  vi.spyOn(member, 'health').mockReturnValue(health);
+  const health = { ...member.health(), warnings: [{ code: 'diverged', detail: 'another differs' }] };
+  const spy = vi.spyOn(member, 'health').mockReturnValue(health);
+  expect((await get(`${url}/readyz/data_corruption`))[0]).toBe(200);
+
+  spy.mockReturnValue({ ...health, reasons: [{ code: 'excluded', detail: 'differs' }] });
   expect(await get(`${url}/readyz/data_corruption`)).toEqual([503, '[-]data_corruption failed: differs\n']);
 });
 
