@@ -51,7 +51,13 @@ describe('a query', () => {
 describe('a trusted query', () => {
   const initial = () => {
     const list = records(3);
-    return { list, long: Array(170_000).fill(list[0]), map: new Map(list.entries()), set: new Set(list), best: list[1] };
+    return {
+      list,
+      long: Array(170_000).fill(list[0]),
+      map: new Map(list.entries()),
+      set: new Set(list),
+      best: list[1],
+    };
   };
 
   test('reads the records themselves, so they are equal on every path', () => {

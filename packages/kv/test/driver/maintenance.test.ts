@@ -90,7 +90,12 @@ describe('an operation of the Raft node', () => {
       if (reason !== null) throw shared.interrupted(reason);
     }
     const service = { leader: 'n1', node: { backup: call, transferLeadership: (_, options) => call(options) } };
-    const embedded = { clock, service, replica: { adminBarrier: barrier, signal: stopping.signal }, prepareHandover() {} } as never;
+    const embedded = {
+      clock,
+      service,
+      replica: { adminBarrier: barrier, signal: stopping.signal },
+      prepareHandover() {},
+    } as never;
     const outcome = track<unknown>(
       operation === 'backup' ? backUp(embedded, deadline) : transferLeadership(embedded, 'n2', deadline),
     );

@@ -22,7 +22,8 @@ export function lostValues(patterns: readonly Pattern[]): Loss[] {
 
   // After `{ lendings: new Map(state.laons) }`, a new collection is empty, and the old one is gone.
   const hasEmptySuccessor = values.some(
-    ({ path, before, after }) => before.data === 0 && after.containers > 0 && after.children === 0 && !path.includes(ITEMS),
+    ({ path, before, after }) =>
+      before.data === 0 && after.containers > 0 && after.children === 0 && !path.includes(ITEMS),
   );
 
   const kindOf = (pattern: Pattern): Loss['kind'] | null => {

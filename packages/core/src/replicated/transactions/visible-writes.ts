@@ -5,11 +5,13 @@
  */
 
 const ASSIGNMENT = /(?:\.[\w$]+|\])\s*(?:\+\+|--|(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=(?![=>]))/g;
-const WRITING_METHOD = /\??\.(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set\w*|add|delete|clear|getOrInsert\w*)\s*\(/g;
+const WRITING_METHOD =
+  /\??\.(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set\w*|add|delete|clear|getOrInsert\w*)\s*\(/g;
 const OTHER_WRITE = /\bdelete\s|(?:\+\+|--)[\w$]+[.[]|\b(?:Object\.(?:assign|define\w+)|Reflect\.\w+)\s*\(/;
 
 /** The end of a callee that returns a new array or object. */
-const CREATOR = /(?:\.(?:filter|map|flatMap|slice|concat|from|fromEntries|entries|keys|values|split|to[A-Z]\w*)|\bnew \w+)$/;
+const CREATOR =
+  /(?:\.(?:filter|map|flatMap|slice|concat|from|fromEntries|entries|keys|values|split|to[A-Z]\w*)|\bnew \w+)$/;
 const DECLARATION = /\b(?:const|let|var)\s*$/;
 
 export function hasVisibleWrite(source: string): boolean {

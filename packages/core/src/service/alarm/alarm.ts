@@ -179,7 +179,11 @@ export class Alarm implements Task {
     }
 
     try {
-      this.latest = { state, commandIndex, timeMs: this.runner.withoutChanges(at, (view) => millisecondsOf(at(view)), 'alarm.at') };
+      this.latest = {
+        state,
+        commandIndex,
+        timeMs: this.runner.withoutChanges(at, (view) => millisecondsOf(at(view)), 'alarm.at'),
+      };
     } catch (error) {
       throw error instanceof AlarmFailed ? error : new AlarmFailed(`alarm.at has thrown: ${messageOf(error)}`);
     }
