@@ -81,7 +81,7 @@ async function startMember<V>(options: OpenQuorumOptions<V>): Promise<QuorumStor
   const settings = settingsOf(options);
   const healthOf = (node: QuorumNode) => (): Health =>
     (host.credentials?.addTo(node.health()) as Health | undefined) ?? node.health();
-  const adminListener = (node: QuorumNode, access: AdminOptions) =>
+  const adminListener = (node: QuorumNode, access: AdminOptions): ReturnType<typeof listenerFor> =>
     listenerFor(
       { ...routesOf(node, healthOf(node), host.checkAddress), ...metricsRoute(() => member.metrics.text()) },
       access,
