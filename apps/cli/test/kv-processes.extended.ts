@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { Authority, describeWith, ETCD, ETCDCTL, OPENSSL, pathOf } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { dsys, file } from './dsys.js';
-import { folder, launch, newAddress, pemFlags, serve, start } from './kv-processes.js';
+import { ADMIN_TOKEN, folder, launch, newAddress, pemFlags, serve, start } from './kv-processes.js';
 
 const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 300_000, interval: 100 });
 
@@ -122,7 +122,7 @@ test('a member with --avoid-leadership passes leadership on by itself', async ()
     ),
   );
   await eventually(async () => {
-    await dsys(`raft transfer n3 --url ${admins.map((admin) => `http://${admin}`)}`);
+    await dsys(`raft transfer n3 --url ${admins.map((admin) => `http://${admin}`)}`, { env: ADMIN_TOKEN });
     expect(await statusOf(n3!.url)).toMatchObject({ role: 'leader' });
   });
 

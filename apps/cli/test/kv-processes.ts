@@ -15,6 +15,7 @@ const bundles = new Bundles(root, ['src/cli.ts']);
 copyFileSync(join(root, 'package.json'), join(bundles.folder, 'package.json'));
 export const folder = newFolder('dsys-kv-processes-');
 const SECRET = randomBytes(32).toString('hex');
+export const ADMIN_TOKEN = { DSYS_ADMIN_TOKEN: randomBytes(32).toString('hex') };
 export const newAddress = async () => `127.0.0.1:${await freePort()}`;
 
 /** Starts a process. `printed` resolves once one of its streams has matched. */
@@ -41,7 +42,7 @@ export const startDsys = (...args: string[]) => start(process.execPath, [...bund
 export function launch(cluster: string, id: string, members: Record<string, string>, ...flags: string[]) {
   const list = Object.entries(members).map(([each, address]) => `${each}=${address}`);
   const args = `kv serve --cluster ${cluster} --id ${id} --members ${list} --listen 127.0.0.1:0`.split(' ');
-  const env = flags.includes('--peer-cert') ? {} : { DSYS_KV_SECRET: SECRET };
+  const env = flags.includes('--peer-cert') ? {} : { DSYS_KV_SECRET: SECRET, ...ADMIN_TOKEN };
   return start(
     process.execPath,
     [...bundles.argv('src/cli.ts'), ...args, '--dir', join(folder, cluster, id), ...flags],

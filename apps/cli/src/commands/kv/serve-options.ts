@@ -84,7 +84,7 @@ export const serveOptions = (): Option[] => [
       '--max-format-level <n>',
       'highest format level to allow, at least 6; it keeps a rollback possible if a release adds a level (default: 7)',
       1,
-      6,
+      7,
     ),
     new Option(
       '--admin <address>',
