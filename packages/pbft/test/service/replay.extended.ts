@@ -58,9 +58,9 @@ describeWith([OPENSSL], 'a restart of all members', () => {
     expect(await db.call.add()).toBe(12);
   });
 
-  test('repairs a command that made the state unserializable', async () => {
+  test('repairs a command that made the state unserializable before transactions', async () => {
     const add = (state: { count: number }) => Object.assign(state, ++state.count === 2 && { add }).count;
-    const { members, db, startAll } = await afterTwoCalls({ commands: { add } });
+    const { members, db, startAll } = await afterTwoCalls({ commands: { add }, maxFormatVersion: 4 });
     await closeAll(members);
     await startAll();
     expect(await db.call.add()).toBe(3);

@@ -21,6 +21,9 @@ const ROWS: readonly Row[] = [
   { title: 'leaves small calls working at 1 Mbit/s', rate: 1, mayTimeOut: true },
 ];
 
+/** The time for two copies of the largest call at 1 Mbit/s. */
+const DRAIN_MS = 25_000;
+
 const TRANSPORTS: Readonly<Record<string, Omit<LinkShape, 'bytesPerMs'>>> = {
   'one lane': { lanes: 1 },
   'two lanes': { lanes: 2 },
@@ -37,6 +40,9 @@ export function testLargestCall(name: string, service: StoreService, judge: Judg
       for (const id of operator.healthy()) operator.cluster.member(id)!.node.on('role', () => roleChanges++);
       const send = mayTimeOut ? upload : expectUpload;
       await send(operator, await machineOf(operator, caller), service.maxUploadBytes);
+
+      // On one lane, each new leader sends the entry again, and a small call can wait behind all of those copies.
+      if (mayTimeOut && links.lanes === 1) await operator.sleep(DRAIN_MS, DRAIN_MS);
       await expectSmallCalls(operator, 'after the large call');
     }
 
