@@ -3,6 +3,7 @@
  * `this.now`, and pause the alarm. The command must never run early, and every timer must fire once the faults stop.
  */
 import { below, pick } from '@dsys/core';
+import { isDiskError } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv, ServiceInvariant, ServiceSystem, SimulateOptions } from '@dsys/sim';
 import { defineService, NotApplied, type Service } from '../src/entry-points/service.js';
 import { replicateIn } from '../src/entry-points/service-testing.js';
@@ -85,7 +86,11 @@ async function start(env: ServiceEnv): Promise<Member> {
     nextTurn: (turn: () => void) => env.clock.nextTurn(turn),
   };
   const nodeOptions = { snapshotAfterEntries: 50 };
-  const db = await replicateIn({ ...env, clock }, { ...timersOf(env), nodeOptions });
+  const db = await replicateIn({ ...env, clock }, { ...timersOf(env), nodeOptions }).catch((error: unknown) => {
+    // The simulator restarts a node that exits. It treats any other error as a violation.
+    if (!isDiskError(error)) throw error;
+    return new Promise<never>(() => env.exit(String(error)));
+  });
   db.on('closed', ({ error }) => env.exit(error?.message ?? 'closed'));
 
   member = { db, offsetMs: 0, firstMs: undefined, wallNow: clock.wallNow };

@@ -391,3 +391,20 @@ test('a shard without a majority refuses, also after a restart, until it is repa
   await run(db.at('ada', 'bob').transfer(5));
   expect((await balances())[1]).toBe(10);
 });
+
+test('a donor confirms its state only once its disk no longer has the marker, so that a restart cannot exclude it', async () => {
+  const s = await withThreeStates();
+  const { snapshots } = s.storage('n1');
+  const remove = snapshots.remove.bind(snapshots);
+  let resume = () => undefined;
+  const resumed = new Promise((resolve) => (resume = resolve));
+  snapshots.remove = (name) => (name.includes('disputed') ? resumed.then(() => remove(name)) : remove(name));
+
+  const repaired = s.member('n2').repair({ from: 'n1' });
+  await s.advance(3_000);
+  expect(s.replica('n2').registry().repair.waitingFor).toContain('n1');
+
+  resume();
+  await s.run(repaired);
+  expect(await s.counts()).toEqual([10, 10, 10]);
+});

@@ -157,6 +157,18 @@ describe('a value that a snapshot would lose', () => {
     expect(runner.state).toEqual({ seats: new Map([[1, [2]]]) });
   });
 
+  test('is found in a dictionary, in a state that has cycles', () => {
+    const state = { rows: Object.create(null) };
+    const runner = runnerOf(Object.assign(state, { self: state }));
+    state.rows.a = { up: state, cells: {} };
+    expect(() => call(runner, ({ self }) => void (self.rows.a.cells.b = refuse))).toThrow('state.rows.a.cells.b cannot');
+  });
+
+  test.each(['writable', 'enumerable', 'configurable'])('includes a property that is not %s', (attribute) => {
+    const descriptor = { value: 1, writable: true, enumerable: true, configurable: true, [attribute]: false };
+    expect(() => call(runnerOf({}), (state) => void Object.defineProperty(state, 'a', descriptor))).toThrow(SPECIAL);
+  });
+
   test('is allowed until the command ends', () => {
     const runner = runnerOf(shop());
     call(runner, (state) => {
@@ -239,6 +251,23 @@ describe('a view', () => {
       'refused',
     );
     expect(isDeepStrictEqual(runner.state, { list })).toBe(true);
+  });
+
+  test('that outlives its command changes the stored object directly', () => {
+    const runner = runnerOf({ record: { a: 1, b: 2 }, map: new Map([[1, 1]]) });
+    let kept = {};
+    call(runner, (state) => void (kept = { ...state }));
+    Object.assign(kept.record, { a: 3, c: 4 });
+    delete kept.record.b;
+    kept.map.clear();
+    expect(runner.state).toEqual({ record: { a: 3, c: 4 }, map: new Map() });
+  });
+
+  test('of an array undoes a sort with a temporary hole', () => {
+    const runner = runnerOf([3, 1, 2]);
+    const sortWithHole = (list) => [delete list[0], list.sort(), Object.keys(list)][2];
+    expect(runner.read(sortWithHole)).toEqual(['0', '1']);
+    expect(runner.state).toEqual([3, 1, 2]);
   });
 
   test('that moves into an instance of a registered class behaves like a plain object', () => {

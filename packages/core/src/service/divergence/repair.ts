@@ -91,6 +91,9 @@ export class Repair {
     const { id, node, quarantine, registry, settings, trySystem } = this.context;
     const repair = repairAwaiting(registry(), id)!;
     if (quarantine.isExcluded || quarantine.lacksChosenState) return;
+
+    // With its marker, a donor would restart as disputed, and nothing would accept it again.
+    await quarantine.storeMarkers();
     // Only the chosen state can be in a snapshot that is later than the start of the repair.
     if (node.logView!().durable.snapshotIndex < repair.index) await this.snapshot();
     if (await trySystem({ type: 'confirmRepair', id, repairIndex: repair.index })) {
