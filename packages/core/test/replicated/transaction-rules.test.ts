@@ -161,7 +161,9 @@ describe('a value that a snapshot would lose', () => {
     const state = { rows: Object.create(null) };
     const runner = runnerOf(Object.assign(state, { self: state }));
     state.rows.a = { up: state, cells: {} };
-    expect(() => call(runner, ({ self }) => void (self.rows.a.cells.b = refuse))).toThrow('state.rows.a.cells.b cannot');
+    expect(() => call(runner, ({ self }) => void (self.rows.a.cells.b = refuse))).toThrow(
+      'state.rows.a.cells.b cannot',
+    );
   });
 
   test.each(['writable', 'enumerable', 'configurable'])('includes a property that is not %s', (attribute) => {
