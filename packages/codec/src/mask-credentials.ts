@@ -16,6 +16,8 @@ const HOST_WITHOUT_USER_INFO = /^(?:(?:\[[^\]]*\]|[^:/?#@]+)(?::\d+)?[/?#]|\/)/;
 const PARAMETERS = /[?#]|[,;](?=\w+=)/;
 /** A parameter that selects a database or names a user, and so tells two addresses apart. Any other may be a secret. */
 const PUBLIC_PARAMETER = /^(?:db|database|family|protocol|user|username|mail|email)=[^=#]*$/;
+/** A word such as `twemproxy(md5,tag={})`, which only resembles a connection string. */
+const DIALECT_NAME = /^twemproxy\((?:\w+,){1,2}tag=..\)\W*$/;
 /** A URL up to a colon that no port follows. Its password may continue after a space. */
 const UNFINISHED_PASSWORD = /^[^:/?#@[]*:(?!\d*(?:[/?#]|\W*$))[^@]*$/;
 
@@ -73,7 +75,7 @@ function maskLine(line: string): string {
     if (i < lastWithAt && hasUnfinishedPassword(address)) {
       while (!words[i]!.includes('@')) address += ` ${words[++i]}`;
     }
-    masked.push(maskAddress(address));
+    masked.push(DIALECT_NAME.test(address) ? address : maskAddress(address));
   }
   return masked.join(' ');
 }
