@@ -17,7 +17,7 @@ const PARAMETERS = /[?#]|[,;](?=\w+=)/;
 /** A parameter that selects a database or names a user, and so tells two addresses apart. Any other may be a secret. */
 const PUBLIC_PARAMETER = /^(?:db|database|family|protocol|user|username|mail|email)=[^=#]*$/;
 /** A word such as `twemproxy(md5,tag={})`, which only resembles a connection string. */
-const DIALECT_NAME = /^twemproxy\((?:\w+,){1,2}tag=..\)\W*$/;
+const DIALECT_NAME = /^(?:twemproxy|haproxy)\((?:\w+,)+(?:tag=..|ids=[0-9a-f]+)\)\W*$/;
 /** A URL up to a colon that no port follows. Its password may continue after a space. */
 const UNFINISHED_PASSWORD = /^[^:/?#@[]*:(?!\d*(?:[/?#]|\W*$))[^@]*$/;
 

@@ -62,3 +62,7 @@ test.each(['a', '?', ',a', ':!', 'a://', 'https://a,', 'https://a ', 'https://a:
     expect(runInNewContext('maskAddressesIn(text)', { maskAddressesIn, text }, { timeout: 30_000 })).toContain('a://');
   },
 );
+
+test.each(['twemproxy(md5,unsigned,tag={});', 'haproxy(sdbm,ids=1f)'])('the dialect %s is not masked', (name) => {
+  expect(maskAddressesIn(`it has ${name}`)).toBe(`it has ${name}`);
+});
