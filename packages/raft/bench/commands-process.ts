@@ -28,7 +28,7 @@ const built = (name: string): Promise<unknown> => import(pathToFileURL(`${folder
 async function plainVariant(): Promise<Variant> {
   const { original = <T>(part: T): T => part } = (await built('service')) as Partial<Service>;
   const apply = (root: Root, call: number): unknown => run(root, call, original);
-  return { fill: (root) => void Object.assign(root, state()), command: apply, query: apply };
+  return { fill: (root) => void Object.assign(root, state()), command: apply, query: run as Variant['query'] };
 }
 
 async function immerVariant(): Promise<Variant> {

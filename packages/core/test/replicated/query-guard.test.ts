@@ -23,6 +23,7 @@ describe('a query', () => {
     ['is trusted once its scans have opened 100,000 objects', 'query', 49_997, [true, true, false, false]],
     ['stays in a transaction if each call opens few objects', 'query', 9_996, Array(12).fill(true)],
     ['stays in a transaction if its text has a write', '(s) => s.list.sort()', 50_000, [true, true, true]],
+    ['stays in a transaction if it calls a function', '(s) => tidy(s.list)', 50_000, [true, true, true]],
     ['stays in a transaction if it cannot be identified', null, 50_000, [true, true, true]],
   ])('%s', (_, query, objects, expected) => {
     const [guard, state] = [new QueryGuard(), { bytes: bytesFor(objects), record: {} }];
@@ -43,8 +44,17 @@ describe('a query', () => {
 
   test('that is a callback is recognized by its text, unless it is bound', () => {
     const runner = runnerOf({ bytes: bytesFor(100_000), record: {} });
-    expect([1, 2].map(() => runner.read((view) => isGuarded(view)))).toEqual([true, false]);
-    expect([1, 2].map(() => runner.read(isGuarded.bind(null)))).toEqual([true, true]);
+    const stored = runner.state.record;
+    const callback = () => (view) => view.bytes.length >= 0 && view.record !== stored;
+    expect([1, 2].map(() => runner.read(callback()))).toEqual([true, false]);
+    expect([1, 2].map(() => runner.read(callback().bind(null)))).toEqual([true, true]);
+  });
+
+  test('changes nothing through a function that first writes after many large scans', () => {
+    const runner = runnerOf({ bytes: bytesFor(100_000), books: [{ queue: [2, 1] }] });
+    const next = (book, isSorted) => (isSorted ? book.queue.sort() : book.queue)[0];
+    const read = (isSorted) => runner.read(({ bytes, books }) => bytes.length && next(books[0], isSorted));
+    expect([false, false, false, true, false].map(read)).toEqual([2, 2, 2, 1, 2]);
   });
 });
 

@@ -1,10 +1,11 @@
 /**
  * Looks for writes in a query's source text, including the branches that no call has taken yet. A write counts unless its
  * target is evidently an object that the query has created. The search knows no grammar, so it also finds writes in comments
- * and strings, which only keeps that query in a transaction. It cannot see into the functions that the query calls.
+ * and strings, which only keeps that query in a transaction.
  */
+import { declaredNames, openingOf, withoutGroups } from './source-text.js';
 
-const ASSIGNMENT = /(?:\.[\w$]+|\])\s*(?:\+\+|--|(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=(?![=>]))/g;
+const ASSIGNMENT = /(?:\.[\w$]+|[\]}])\s*(?:\+\+|--|(?:[-+*/%&|^]|\*\*|<<|>>>?|&&|\|\||\?\?)?=(?![=>]))/g;
 const WRITING_METHOD =
   /\??\.(?:push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|set\w*|add|delete|clear|getOrInsert\w*)\s*\(/g;
 const OTHER_WRITE = /\bdelete\s|(?:\+\+|--)[\w$]+[.[]|\b(?:Object\.(?:assign|define\w+)|Reflect\.\w+)\s*\(/;
@@ -16,7 +17,7 @@ const DECLARATION = /\b(?:const|let|var)\s*$/;
 
 export function hasVisibleWrite(source: string): boolean {
   const targetOfAssignment = ({ 0: text, index }: RegExpExecArray): string =>
-    source.slice(0, text.startsWith(']') ? openingOf(source, index) : index);
+    source.slice(0, text.startsWith('.') ? index : openingOf(source, index));
   const targets = [
     ...Array.from(source.matchAll(ASSIGNMENT), targetOfAssignment).filter((before) => !DECLARATION.test(before)),
     ...Array.from(source.matchAll(WRITING_METHOD), ({ index }) => source.slice(0, index)),
@@ -32,23 +33,8 @@ function endsWithNewObject(text: string): boolean {
   }
 
   const name = /(?<![\w$.])\w+$/.exec(text)?.[0];
-  const declarations = name === undefined ? [] : [...text.matchAll(new RegExp(`\\bconst ${name} ?=([^;]*);`, 'g'))];
-  const value = declarations.at(-1)?.[1];
+  if (declaredNames(text).filter((declared) => declared === name).length !== 1) return false;
+
+  const value = new RegExp(`\\bconst ${name} ?=([^;]*);`).exec(text)?.[1];
   return value !== undefined && !/\?|\|\||&&/.test(withoutGroups(value)) && endsWithNewObject(value.trim());
-}
-
-/** Returns the position of the bracket that matches a closing one. */
-function openingOf(text: string, closing: number): number {
-  let depth = 0;
-  for (let at = closing; at > 0; at--) {
-    if (')]}'.includes(text[at]!)) depth++;
-    if ('([{'.includes(text[at]!) && --depth === 0) return at;
-  }
-  return 0;
-}
-
-/** Removes everything in brackets. */
-function withoutGroups(text: string): string {
-  const shorter = text.replace(/[([{][^()[\]{}]*[)\]}]/g, '');
-  return shorter === text ? text : withoutGroups(shorter);
 }
