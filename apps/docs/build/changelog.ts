@@ -6,11 +6,15 @@ import { readText } from './page-files.js';
 import { ROOT } from './paths.js';
 import { entriesOf } from './repository-files.js';
 
-/** The page's heading for each heading that Changesets writes, in the page's order. Text before the first one is a note. */
+/**
+ * The page's heading for each heading of a changelog, in the page's order. Text before the first one is a note. Changesets
+ * writes all but the first, which a maintainer adds for changes that are silent or can stop a running cluster.
+ */
 const HEADINGS: ReadonlyMap<string | undefined, string | undefined> = new Map([
   [undefined, undefined],
+  ['Before You Upgrade', 'Before you upgrade'],
   ['Major Changes', 'Breaking changes'],
-  ['Minor Changes', 'Features'],
+  ['Minor Changes', 'Features and changes'],
   ['Patch Changes', 'Fixes and small changes'],
 ]);
 

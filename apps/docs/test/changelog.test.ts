@@ -17,11 +17,24 @@ test('each change appears once with its packages, and the newest release comes f
     '### Fixes and small changes',
     '- **c:** Newer.',
     '## 0.9.0',
-    '### Features',
+    '### Features and changes',
     '- **b, a:** Shared.',
     '  - A detail.',
     '### Fixes and small changes',
     '- **All packages:** Everywhere.',
+  ]);
+});
+
+test('the changes to check before an upgrade come first, whichever package has them', () => {
+  const lines = releasesOf({
+    'packages/a': '## 0.1.0\n### Minor Changes\n- Loud.',
+    'packages/b': '## 0.1.0\n### Before You Upgrade\n- Silent.',
+  });
+  expect(lines.slice(1)).toEqual([
+    '### Before you upgrade',
+    '- **b:** Silent.',
+    '### Features and changes',
+    '- **a:** Loud.',
   ]);
 });
 
