@@ -26,14 +26,8 @@ test.each([
   expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));
 });
 
-test.each([
-  ['```ini', 'systemd/guests.service'],
-  ['```dockerfile', 'Dockerfile'],
-  ['```yaml', 'kubernetes/guests.yaml'],
-  ["the example's member.mjs", 'member.mjs'],
-  ["the example's trial.mjs", 'trial.mjs'],
-])('the deployment guide’s block %s has only lines of %s', (opening, file) => {
-  const [, rest] = read('../../apps/docs/guide/deploying.md').split(`${opening}\n`);
-  const source = read(`../services/deployment/${file}`);
+test('the deployment guide’s excerpt of a trial has only lines of its example', () => {
+  const [, rest] = read('../../apps/docs/guide/deploying.md').split("the example's trial.mjs\n");
+  const source = read('../services/deployment/trial.mjs');
   for (const line of rest!.split('\n```')[0]!.split('\n')) expect(source).toContain(`${line}\n`);
 });

@@ -99,7 +99,7 @@ describeWith([OPENSSL], 'old copies of directories, under a supervisor', () => {
     'restoring volume snapshots keeps the newest copy': restore,
     "keeping a history keeps the stopped member's writes": [
       ...contradiction,
-      ...callsBetween('backups', 'Keep its history', 'Keep the history of a key-value store'),
+      ...callsBetween('backups', 'Keep its history', 'Discard its history'),
       ...restore.slice(restore.findIndex(({ line }) => line.startsWith('export CLUSTER'))),
     ],
     "discarding a history keeps the other members' writes": [

@@ -17,6 +17,7 @@ const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: T
 
 beforeAll(async () => {
   writeGuideFiles(project, 'deploying');
+  writeGuideFiles(project, 'node-cluster');
   writeGuideFiles(project, 'hot-reload', '## Next.js');
   await installKv(project);
 });

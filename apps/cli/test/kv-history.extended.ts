@@ -10,7 +10,7 @@ import { folder, newAddress, startDsys } from './kv-processes.js';
 const isFile = (path: string) => !path.endsWith('.socket');
 const IDS = ['n1', 'n2', 'n3'];
 const guide = readFileSync(new URL('../../docs/guide/backups.md', import.meta.url), 'utf8');
-const section = guide.split('### Keep the history of a key-value store')[1]!.split('\n#')[0]!;
+const section = guide.split('### Recover a key-value store')[1]!.split('\n#')[0]!;
 const STEPS = section.replace(/\\\n */g, '').match(/^dsys .*/gm)!;
 
 testWith([POSIX], 'a store whose majority started from old copies keeps the writes of the stopped member', async () => {

@@ -22,7 +22,8 @@ export interface UnreachablePeer {
 /**
  * Two processes use the same node ID, for example because a machine was cloned or a node was started twice. The newer
  * process stays connected, and the older one is rejected while that lasts. The warning clears 30 seconds after the last
- * rejection. Over NATS, the newer process waits instead, and has this warning until the older one has stopped.
+ * rejection. Over NATS, the newer process waits instead, and has this warning until the older one has stopped. With
+ * message ports, the latest port wins without a warning.
  */
 export interface DuplicateNodeId {
   readonly kind: 'claimed-twice';

@@ -16,6 +16,7 @@ kind: Service
 metadata: { name: guests }
 spec:
   clusterIP: None
+  # Pods must resolve each other's names before any of them is ready.
   publishNotReadyAddresses: true
   selector: { app: guests }
   ports:
@@ -28,6 +29,7 @@ metadata: { name: guests }
 spec:
   serviceName: guests
   replicas: 3
+  # By default, a pod starts only when the previous one is ready. The first would wait forever for the others.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate } # rolling-update.sh adds a partition to this line.
   selector: { matchLabels: { app: guests } }
@@ -36,6 +38,7 @@ spec:
     spec:
       securityContext: { fsGroup: 1000 }
       terminationGracePeriodSeconds: 60
+      # Two members on one machine would fail together.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -52,12 +55,15 @@ spec:
             - configMapRef: { name: guests-once, optional: true }
           env:
             - { name: NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            # The heap's limit, in MiB, must leave memory in the container for buffers, such as snapshots.
             - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
           resources:
             requests: { cpu: 500m, memory: 2Gi }
             limits: { memory: 2Gi }
           livenessProbe: { httpGet: { path: /live, port: 7000 }, failureThreshold: 6 }
+          # Port 9002 also waits for the trial of new code. The member's own /ready is on port 7000.
           readinessProbe: { httpGet: { path: /ready, port: 9002 } }
+          # The member uses a subdirectory, because the root of a volume may contain lost+found.
           volumeMounts: [{ name: data, mountPath: /data }]
   volumeClaimTemplates:
     - metadata: { name: data }
@@ -67,6 +73,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: guests }
 spec:
+  # Draining machines evicts only one member at a time. This does not protect against crashes.
   maxUnavailable: 1
   selector: { matchLabels: { app: guests } }
 ---

@@ -101,7 +101,8 @@ export interface ConnectOptions extends SecurityOptions, ClientTelemetryOptions 
   /**
    * Whether to refuse a cluster that replaces the one to which the client first connected, as when all members start on
    * empty disks. Calls are then rejected with `NotApplied`, and the client is not ready until its own cluster returns.
-   * With `false`, the client moves to the new cluster, logs an error, and warns with `cluster-replaced`.
+   * A command that may have reached the old cluster waits for its timeout instead. With `false`, the client moves to the new
+   * cluster, logs an error, and warns with `cluster-replaced`.
    *
    * @defaultValue `true`
    */

@@ -69,7 +69,8 @@ const OPTION_NAMES: OptionNames<RestoreOptions> = {
  * The backup may also be a snapshot of etcd 3.4 or 3.5. Its keys keep their revisions, versions and leases.
  *
  * Before the member serves a call, it raises the revision to 100 times the Unix time in milliseconds and compacts the
- * history. New revisions and fencing tokens therefore exceed those that were issued after the backup was made.
+ * history. New revisions and fencing tokens therefore exceed those that were issued after the backup was made. If the clock
+ * would not give a higher revision, it rises by 10⁹.
  *
  * @throws WrongBackup if the file is truncated or corrupt, or is not a backup of this kind of store.
  * @throws RangeError or TypeError if an option is invalid, the directory is not empty, or `dropAuth` is required.
