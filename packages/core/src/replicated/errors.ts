@@ -267,7 +267,8 @@ export type StartupFailedCode =
   | 'replacement-disabled'
   /**
    * The cluster or its log needs a command version, state version or type that this code lacks. Start the member with
-   * code that has it. To undo a change, deploy the old behaviour as a new version.
+   * code that has it. To undo a change, deploy the old behaviour as a new version. If the member was applying the log, this
+   * error is the `cause` of a `NodeFailed`.
    */
   | 'unsupported-version'
   /**

@@ -21,7 +21,11 @@ export interface PoolClock {
 
 /** Options for {@link openPool}. */
 export interface PoolOptions<N extends RingNode, C> {
-  /** The nodes, or their source. If the source fails or delivers an invalid list, the pool keeps the last list. */
+  /**
+   * The nodes, or their source. If the source fails or delivers an invalid list, the pool keeps the last list. A list that
+   * repeats the last one keeps its placement, and costs only a comparison. Its order may differ, unless the placement
+   * depends on the order, as jump hashing does.
+   */
   readonly nodes: NodeSource<N>;
   /**
    * Creates a node's client, which must reconnect by itself. If it fails, the node is ejected and it is retried. It is
