@@ -460,7 +460,7 @@ export class KvNamespace {
    * until then.
    *
    * @param id - The instance's ID, without `/`. A newer registration of the same ID ends an older one of this store. An
-   * older one of another process is listed again once the newer one has ended. A write with a lease or a TTL of its own
+   * older one of another process is listed again once the newer one has ended. A write that sets a lease or a TTL
    * counts as such a newer registration.
    * @param value - Data for the instance's clients, such as its address.
    * @throws RangeError if the key holds a permanent record, which has no lease.

@@ -2,7 +2,7 @@
  * Keeps locks, elections and semaphores apart from the application's data. Their keys are under `name/`, where a listing
  * would return them, and where deleting the data would give the lock a second holder.
  *
- * The check needs no request of its own. A contender reads the key `name` while it joins the queue, and it is first only
+ * The check needs no additional request. A contender reads the key `name` while it joins the queue, and it is first only
  * once it has read all earlier keys under `name/`. Behind a long queue, the refusal can therefore come after a wait.
  */
 import type { BadOption } from '@dsys/codec';

@@ -2,7 +2,7 @@
  * Keeps the entry of one instance in the store, attached to a lease and with its latest value.
  *
  * A version of the key belongs to this registration if it has its lease, or none, as after a plain `put`. The registrar
- * adopts the value of every such version, whoever wrote it. A version with another lease belongs to a newer registration.
+ * adopts the value of every such version, from any writer. A version with another lease belongs to a newer registration.
  *
  * Each write requires that the key is unchanged since it was read. So the first one overwrites no permanent record, and
  * a later one reverts neither a newer value nor a newer registration.

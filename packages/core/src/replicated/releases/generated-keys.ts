@@ -1,5 +1,5 @@
 /**
- * Tells a field from a generated key, as in `state: { users: { [randomUUID()]: admin } }`. Such a key changes with every
+ * Distinguishes a field from a generated key, as in `state: { users: { [randomUUID()]: admin } }`. Such a key changes with every
  * start, so the cluster's state never has it, and no migration could add it.
  */
 import type { Handlers } from '../definition.js';

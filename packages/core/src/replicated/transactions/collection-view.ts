@@ -12,7 +12,7 @@ type Property = readonly [key: string | symbol, descriptor: PropertyDescriptor];
 /** The only real entry of a view. It makes native code that copies the view throw, instead of finding it empty. */
 const UNCLONEABLE = Symbol('a Map or Set of the replicated state');
 
-/** Creating a view takes microseconds, so drafts are reused. A collection of this size keeps its draft for good. */
+/** Creating a view takes microseconds, so drafts are reused. A collection of this size keeps its draft permanently. */
 const MIN_LARGE_SIZE = 64;
 /** The drafts of smaller collections are forgotten once there are this many, which bounds their memory. */
 const MAX_SMALL_DRAFTS = 1_024;

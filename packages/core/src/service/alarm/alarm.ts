@@ -5,8 +5,8 @@
  * due. A leader keeps nothing that its successor needs, so a failover, a restart or a restore only delays the call.
  * `alarm-caller.ts` keeps the call from being early.
  *
- * A tick evaluates `at` once, if a command has run since the last time, and once more after each call of its own. If that
- * call has left work which was already due, the next call follows at once, as long as the calls make progress.
+ * A tick evaluates `at` if a command has run since the last evaluation, and again after each call of the alarm's command.
+ * If that call has left work which was already due, the next call follows at once, as long as the calls make progress.
  */
 
 import { builtInClassOf, wrongType } from '@dsys/codec';

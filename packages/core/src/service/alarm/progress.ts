@@ -1,5 +1,5 @@
 /**
- * Tells whether the alarm's command makes progress while `at` keeps returning the same time. It does if it changes
+ * Determines whether the alarm's command makes progress while `at` keeps returning the same time. It does if it changes
  * something that `at` reads, for example by removing the first of many holds that expire together. A command that only
  * changes other parts of the state, such as a counter of its runs, does not.
  */
@@ -19,7 +19,10 @@ export interface Reads {
 
 type Collection = Map<unknown, unknown> | Set<unknown>;
 
-/** In doubt, the answer is yes, so that a backlog is never slowed down. A collection also grows by other commands. */
+/**
+ * Returns true if the reads are incomplete, so that a backlog is never slowed down. Only a collection that shrinks counts
+ * as progress, because other commands can make it grow.
+ */
 export const hasProgressed = (before: Reads, after: Reads): boolean =>
   !after.isComplete ||
   after.values.length !== before.values.length ||

@@ -20,7 +20,7 @@ export const CANCEL = 'call cancelRepair(), or run the repair command with --can
 export const chooseState = (family: string): string =>
   `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
 
-/** Says how the cluster serves again if no state has a majority. */
+/** Returns the remedy for a cluster in which no state has a majority. */
 export function withoutMajorityRemedy(id: NodeId, registry: Registry, family: string): string {
   const repair = openRepair(registry);
   const choice = `${chooseState(family)}. See the guide "Divergence and repair".`;

@@ -25,7 +25,7 @@ export interface ReportWaitContext extends Pick<LogAccess, 'registry' | 'sync'> 
 export class ReportWait {
   private readonly context: ReportWaitContext;
   private readonly checks: Pick<StateCheck, 'reportTimeoutMs'>;
-  /** The start of the wait. A new check does not restart it, because frequent checks would postpone the decision for ever. */
+  /** The start of the wait. A new check does not restart it, because frequent checks would postpone the decision forever. */
   private sinceMs: number | null = null;
 
   /** Create it once the member has caught up, because a later check may have settled one in its replay. */

@@ -2,13 +2,13 @@
  * Delays a new cluster's first call for one bounded round of level negotiation, so that it already runs at the newest
  * format level. All calls pass through the leader, so only the leader delays them, and it keeps their order.
  *
- * Usually the founders reach that level during their start (`format-floor.ts`), and nothing waits. The round is for a
- * cluster in which a founder was late, or has restarted.
+ * Usually the initial members reach that level during their start (`format-floor.ts`), and nothing waits. The round is
+ * for a cluster in which one of them was late, or has restarted.
  *
  * Guarantee: the first call runs below the leader's `maxFormatLevel` only if a member runs an older release, or has not
  * allowed the level by the end of the round, because it is down or sets that option.
  *
- * A cluster that has run a call never waits for its members. Only a sole member, which has nobody to wait for, also raises
+ * A cluster that has run a call never waits for its members. Only a sole member, which has no peers to wait for, also raises
  * an existing cluster's level before its next call.
  */
 import type { NodeId } from '@dsys/transport';

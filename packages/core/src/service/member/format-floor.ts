@@ -7,7 +7,7 @@
  * Unlike the levels of `level-negotiation.ts`, this one needs only a majority, because the cluster would otherwise be
  * unavailable while one member is down. Only a member that answers, and announces a lower level, holds it back.
  *
- * If all founders of a new cluster allow a higher level, the leader skips the floor, so that they start at that level.
+ * If all initial members of a new cluster allow a higher level, the leader skips the floor, so that they start at that level.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';

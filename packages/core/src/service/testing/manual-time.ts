@@ -1,6 +1,6 @@
 /**
- * Lets a test cluster work on a `ManualClock`. Turns take no time, so they run by themselves, and a test can await a call.
- * A start does take time, so the cluster advances the clock for it. All other time passes only when the test says so.
+ * Lets a test cluster work on a `ManualClock`. Turns take no time, so they run automatically, and a test can await a call.
+ * A start does take time, so the cluster advances the clock for it. All other time passes only when the test advances it.
  *
  * Both wait for a turn of the real event loop. A test that drives the clock itself never yields to that loop, and so keeps
  * full control.

@@ -31,7 +31,7 @@ export interface PbftDefinition<S, C, Q> extends Pick<ServiceDefinition<S, C, Q>
  * Decides whether a client may run a command or query with these arguments. The call runs only if it returns `true`. It
  * is part of the state machine, so it must be synchronous, deterministic and the same on all members.
  *
- * A client can send any values, whatever their declared types. If they make a command loop for ever or overflow the stack,
+ * A client can send any values, whatever their declared types. If they make a command loop forever or overflow the stack,
  * every member halts.
  */
 export type Accept = (caller: string, name: string, args: readonly unknown[]) => boolean;
