@@ -1,20 +1,15 @@
-/** The negotiation of a level above the floor. These tests run the code as if it supported one more level. */
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import * as formatLevels from '../../../packages/core/src/replicated/format-level.js';
+/** The negotiation of a level above the floor. */
+import { describe, expect, test } from 'vitest';
+import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL as NEXT } from '../../../packages/core/src/replicated/format-level.js';
 import { holdLevel } from './old-level.js';
 import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
-const FLOOR = formatLevels.MIN_FORMAT_LEVEL;
-const NEXT = formatLevels.FORMAT_LEVEL + 1;
 const HELD = { maxFormatLevel: FLOOR };
 const UNHELD = { maxFormatLevel: undefined };
 const AT_FLOOR = IDS.map(() => FLOOR);
 /** Longer than the pause between two rounds. */
 const ROUND_MS = 2_500;
-
-beforeEach(() => void vi.spyOn(formatLevels, 'FORMAT_LEVEL', 'get').mockReturnValue(NEXT));
-afterEach(() => void vi.restoreAllMocks());
 
 const levels = (s: Scenario, ids = IDS) => ids.map((id) => s.member(id).status().formatLevel.active);
 const waitingFor = (s: Scenario) => s.member(s.leader()).status().formatLevel.waitingFor;
