@@ -1,6 +1,7 @@
 /** Logs and backups from below the format floor replay by the rules of their level. `tests/released` has frozen ones. */
 import { describe, expect, test } from 'vitest';
-import { MANUAL, refusal } from './deployment.js';
+import { BUILT_INS } from '../../../packages/core/src/replicated/definition.js';
+import { MANUAL, refusal, unsupported } from './deployment.js';
 import { currencies, first, fragile, withFee } from './ledger.js';
 import { clusterAtLevel } from './old-level.js';
 import { PROTOCOL_NAMES } from './scenario.js';
@@ -95,6 +96,13 @@ test('below level 5, a result that is nested too deeply fails its call', async (
   await expect(s.call('add')).rejects.toThrow('nested deeper than 500 levels. Use JSON values');
   const [db] = await s.upgrade();
   expect(await s.run(db!.call.add(0))).toEqual(nested());
+});
+
+test('a built-in command is rejected below level 5, and runs from then on', async () => {
+  const s = await clusterAtLevel('Raft', 4, { [BUILT_INS]: new Map([['builtIn', () => 'ran']]) });
+  await expect(s.call('builtIn')).rejects.toMatchObject(unsupported('builtIn'));
+  await s.append({ type: 'raiseLevel', level: 5 });
+  expect(await s.call('builtIn')).toBe('ran');
 });
 
 describe('a replay with an edited command', () => {

@@ -144,7 +144,7 @@ test('removing the member that held a release back activates it, and commands se
   expect(release).toEqual({ stateVersion: 1, commands: { deposit: 2, release: 1 } });
 });
 
-test('a cluster can be created with a signature', async () => {
-  const s = await deployment('Raft', { ...euros, ids: ['n1'] });
+test('a cluster can be created with a signature, which needs no activation', async () => {
+  const s = await deployment('Raft', { ...euros, ...MANUAL, ids: ['n1'] });
   expect(await s.run(s.member('n1').as(euros).call.deposit(5))).toBe(500);
 });

@@ -118,6 +118,18 @@ describe('activation', () => {
     expect(dueMigration(after(partly, deploy('b', empty)))).toEqual({ stateVersion: 2, commands: [] });
   });
 
+  test.each(['failed', 'requested'] as const)('a migration is not due while a dry run is %s', (dryRun) => {
+    const automatic = { ...MIGRATING, isManual: false };
+    const waiting = after(running(), deploy('a', automatic), deploy('b', { ...automatic, dryRun }));
+    expect(dueMigration(waiting)).toBeNull();
+    expect(dueMigration(after(waiting, deploy('b', automatic)))).toMatchObject({ stateVersion: 2 });
+  });
+
+  test('a member with a migration is not awaited for a command that another adds to the old state version', () => {
+    const { waitingFor } = releaseStatus(after(running(), deploy('a', NEWER), deploy('b', MIGRATING)));
+    expect(waitingFor).toEqual([{ id: 'a', reason: 'lacks state version 2' }]);
+  });
+
   test('command versions start anew with a migration', () => {
     const next = { manifests: [manifest(2, 1), manifest(1, 2)] };
     const due = after(running(), deploy('a', NEWER), deploy('b', NEWER), deploy('a', next), deploy('b', next));

@@ -246,6 +246,11 @@ describe('a view', () => {
     expect(seen).toEqual([expected, true, inspect(expected, { depth: 9, breakLength: 999 })]);
   });
 
+  test('is not confused with an object that inherits from it', () => {
+    const runner = runnerOf(shop());
+    expect(() => call(runner, (state) => void (state.x = Object.create(state.list[0])))).toThrow('state.x cannot be');
+  });
+
   test('of an array undoes a change of more items than a call can take as arguments', () => {
     const list = Array.from({ length: 200_000 }, (_, i) => i);
     const runner = runnerOf({ list: [...list] });

@@ -209,6 +209,19 @@ describe('the quarantine', () => {
     expect([lenient.check('a b b*'), strict.check('a b b')]).toEqual(['serving', 'diverged']);
   });
 
+  test.each([
+    ['without a repair', 'a b c', {}, true],
+    ['in a log of level 5', 'a b c', { formatLevel: 5 }, false],
+    ['as the donor', 'a b c', { repair: repairOf('n1', 'n2 n3') }, false],
+    ['with the state of the donor', 'a a c', { repair: repairOf('n2', 'n1 n3') }, false],
+    ['until the donor is ready', 'a b c', { repair: repairOf('n2', 'n1 n2 n3') }, true],
+  ])('decides whether a member needs a majority %s', (_, reports, fields, needsMajority) => {
+    const { quarantine, change, check } = memberWith();
+    change(fields);
+    check(reports);
+    expect(quarantine.needsMajority).toBe(needsMajority);
+  });
+
   test('allows no snapshot during a repair until the member has the chosen state', () => {
     const { quarantine, change, check } = memberWith();
     check('a b a');
