@@ -2,13 +2,13 @@
  * Masks the credentials in addresses, for everything that is logged or reported:
  *
  *     redis://app:password@cache:6379/0?password=x#token=y   becomes   redis://***@cache:6379/0?***
+ *     wss://hub/rooms/v2/7Hq3xTOKEN/events                      becomes   wss://hub/rooms/v2/***
  *
- * `URL` cannot do this, because the address that causes an error is often malformed, or has no scheme. A credential in a
- * path cannot be recognized. Every pattern runs in linear time, because an error's text can be long.
+ * `URL` cannot do this, because the address that causes an error is often malformed, or has no scheme. Every pattern runs
+ * in linear time, because an error's text can be long.
  */
 
 const MASK = '***';
-const MAY_HAVE_CREDENTIAL = /[@?#=]/;
 
 /** A host and an optional port, up to the path, query or fragment. A later `@` does not end a password. */
 const HOST_WITHOUT_USER_INFO = /^(?:(?:\[[^\]]*\]|[^:/?#@]+)(?::\d+)?[/?#]|\/)/;
@@ -16,19 +16,29 @@ const HOST_WITHOUT_USER_INFO = /^(?:(?:\[[^\]]*\]|[^:/?#@]+)(?::\d+)?[/?#]|\/)/;
 const PARAMETERS = /[?#]|[,;](?=\w+=)/;
 /** A parameter that selects a database or names a user, and so tells two addresses apart. Any other may be a secret. */
 const PUBLIC_PARAMETER = /^(?:db|database|family|protocol|user|username|mail|email)=[^=#]*$/;
+/** The host and the path of a URL that does not name a file. Quotes and punctuation after the path belong to the text. */
+const HOST_AND_PATH = /(?<!file|unix)(:\/\/[^\s"?#/]+)(\/[^\s"?#,;]*[\w=*/])/g;
+/** A path from its first segment that is not a short lowercase name, such as `rooms`, `v2` or `0`, and so may be a token. */
+const PRIVATE_SEGMENTS = /\/(?![a-z@._-]{0,15}\d{0,3}(?:\/|$)).*/;
 /** A word such as `twemproxy(md5,tag={})`, which only resembles a connection string. */
 const DIALECT_NAME = /^(?:twemproxy|haproxy)\((?:\w+,)+(?:tag=..|ids=[0-9a-f]+)\)\W*$/;
 /** A URL up to a colon that no port follows. Its password may continue after a space. */
 const UNFINISHED_PASSWORD = /^[^:/?#@[]*:(?!\d*(?:[/?#]|\W*$))[^@]*$/;
 
 /**
- * Returns an address without its user information, parameters and fragment. One without a credential is unchanged.
+ * Returns an address without its user information, parameters and fragment, and without any token in its path. One that
+ * has none of those is unchanged.
  *
  * @internal
  */
 export function maskAddress(address: string): string {
-  if (!MAY_HAVE_CREDENTIAL.test(address)) return address;
+  return maskUserInfoAndParameters(address).replace(
+    HOST_AND_PATH,
+    (_, host: string, path: string) => host + path.replace(PRIVATE_SEGMENTS, '/***'),
+  );
+}
 
+function maskUserInfoAndParameters(address: string): string {
   const [scheme = ''] = /^[^@?#]*?:\/\//.exec(address) ?? [];
   const rest = address.slice(scheme.length);
   const at = HOST_WITHOUT_USER_INFO.test(rest) ? -1 : rest.lastIndexOf('@');
@@ -64,9 +74,16 @@ export const maskAddressesIn = (text: string): string => text.replace(/.+/g, mas
  */
 export const maskArgument = <T>(value: T): T => (typeof value === 'string' ? (maskAddressesIn(value) as T) : value);
 
-function maskLine(line: string): string {
-  if (!MAY_HAVE_CREDENTIAL.test(line)) return line;
+/**
+ * Masks an error's text after the error was thrown. `mustBe` cuts a value at 40 characters, which can remove the `@` that
+ * marks a password, so a cut value with a colon is masked whole.
+ *
+ * @internal
+ */
+export const maskMessage = (text: string): string =>
+  maskAddressesIn(text.replace(/, got "(?=[^"]{0,39}:)[^"]{40}"/g, ', got "***"'));
 
+function maskLine(line: string): string {
   const words = line.split(' ');
   const lastWithAt = words.findLastIndex((word) => word.includes('@'));
   const masked: string[] = [];

@@ -10,6 +10,8 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 
 const IDS = ['n1', 'n2', 'n3'];
 const members = IDS.map((id) => ({ id, address: `wss://app:secret@${id}.example/?token=secret` }));
+/** These addresses differ only in their tokens, so they are equal once masked. */
+const behindOneHost = IDS.map((id) => ({ id, address: `wss://hub.example/7Hsecret9-${id}` }));
 const stateMachine = () =>
   withBufferedSnapshots({
     apply: (entries) => entries.map(({ bytes }) => bytes),
@@ -21,12 +23,12 @@ const voters = { listOf: (node) => node.status().members.voters, targetOf: (list
 const ring = { listOf: (node) => node.status().ring.members, targetOf: (list) => list };
 
 describe.each([
-  ['RaftNode', RaftNode, () => ({ members, stateMachine: stateMachine() }), voters],
-  ['MultiPaxosNode', MultiPaxosNode, () => ({ members, stateMachine: stateMachine() }), voters],
-  ['CasRegister', CasRegister, () => ({ members }), voters],
-  ['QuorumNode', QuorumNode, () => ({ nodes: members, n: 2 }), ring],
+  ['RaftNode', RaftNode, (members) => ({ members, stateMachine: stateMachine() }), voters],
+  ['MultiPaxosNode', MultiPaxosNode, (members) => ({ members, stateMachine: stateMachine() }), voters],
+  ['CasRegister', CasRegister, (members) => ({ members }), voters],
+  ['QuorumNode', QuorumNode, (members) => ({ nodes: members, n: 2 }), ring],
 ])('%s', (_, Node, optionsOf, { listOf, targetOf }) => {
-  async function start() {
+  async function start(list = members) {
     const [cluster, network] = [new NodeCluster(), memoryNetwork()];
     onTestFinished(() => cluster.close());
     const reports: unknown[] = [];
@@ -34,7 +36,9 @@ describe.each([
     for (const [id, transport] of transports) {
       const parts = { transport, storage: openMemory() };
       const common = { cluster: 'c', id, clock: cluster.clock, log: (...line) => reports.push(line) };
-      const node = await cluster.during(cluster.keep(parts, Node.bootstrap({ ...common, ...parts, ...optionsOf() })));
+      const node = await cluster.during(
+        cluster.keep(parts, Node.bootstrap({ ...common, ...parts, ...optionsOf(list) })),
+      );
       if (Node !== QuorumNode) node.on('configuration', (event) => reports.push(event));
     }
 
@@ -45,15 +49,18 @@ describe.each([
     return { cluster, node, kept, removed, reports, transport: transports.get(node.id) };
   }
 
-  test('reports no credential, and a change from its status keeps the full addresses', async () => {
-    const { cluster, node, kept, removed, reports, transport } = await start();
-    expect(kept.address).toBe(`wss://***@${kept.id}.example/?***`);
+  test.each([
+    ['wss://***@ID.example/?***', members],
+    ['wss://hub.example/***', behindOneHost],
+  ])('reports %s, and a change from its status keeps the full addresses', async (masked, list) => {
+    const { cluster, node, kept, removed, reports, transport } = await start(list);
+    expect(kept.address).toBe(masked.replace('ID', kept.id));
 
     const result = await cluster.during(
       node.changeMembers(targetOf(listOf(node).filter(({ id }) => id !== removed.id))),
     );
     expect(result.outcome).toBe('changed');
-    expect(transport.peerAddresses().get(kept.id)).toBe(members.find(({ id }) => id === kept.id).address);
+    expect(transport.peerAddresses().get(kept.id)).toBe(list.find(({ id }) => id === kept.id).address);
     expect(JSON.stringify([result, node.status(), node.health(), reports])).not.toContain('secret');
   });
 

@@ -5,6 +5,7 @@
  * array that holds those bytes instead. Any copy loses it, so it reaches neither a snapshot nor a remote client.
  */
 import type { CommandFailed } from './errors.js';
+import { maskThrownText } from './masked-errors.js';
 
 /** The errors of a result, by the position of their call in its batch. A single call has position 0. */
 const errorsByResult = /* @__PURE__ */ new WeakMap<Uint8Array, readonly unknown[]>();
@@ -18,9 +19,10 @@ export function withLocalErrors(result: Uint8Array, errors: readonly unknown[] |
 
 /** Adds the stack trace of the result's error, if this process has it. */
 export function withLocalStack(failure: CommandFailed, result: Uint8Array): CommandFailed {
-  const stack = stackOf(localErrorsOf(result)?.[0]);
-  if (stack === null) return failure;
+  const original = stackOf(localErrorsOf(result)?.[0]);
+  if (original === null) return failure;
 
+  const stack = maskThrownText(failure.cause, original);
   // It is not enumerable, because applications compare the cause, or send it to their own clients as JSON.
   Object.defineProperty(failure.cause, 'stack', { value: stack, writable: true, configurable: true });
   failure.stack += `\nCaused by: ${stack}`;

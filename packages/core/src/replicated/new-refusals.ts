@@ -3,6 +3,7 @@
  * that succeeded on that release can throw when its entry is replayed, which would drop an acknowledged write. The log does
  * not record outcomes. Such an error is therefore only a suspicion, which a later state check can dispel.
  */
+import { maskMessage } from '@dsys/codec';
 import { thrownError } from './command-runner.js';
 
 const CODES: readonly unknown[] = ['bad-option', 'filter-full', 'outside-window'];
@@ -14,7 +15,7 @@ export function newRefusalIn(command: string, logIndex: number, error: unknown):
   if (!CODES.includes(code) && !(name === 'TypeError' && MISSING_FUNCTION.test(message))) return null;
 
   return (
-    `The command "${command}" at log index ${logIndex} may have succeeded on release 0.11.10, but now throws, so its writes would be lost (${message}). ` +
+    `The command "${command}" at log index ${logIndex} may have succeeded on release 0.11.10, but now throws, so its writes would be lost (${maskMessage(message)}). ` +
     'Go back to 0.11.10, let every member take a snapshot, and correct the command before you upgrade.'
   );
 }

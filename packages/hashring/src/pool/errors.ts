@@ -22,7 +22,7 @@ export type PoolErrorCode =
   | 'closed';
 
 /**
- * A call timed out, or could not be sent. Errors of your client library are passed on unchanged instead.
+ * A call timed out, or could not be sent. Errors of your client library are passed on by `run` instead.
  *
  * @example
  * ```ts

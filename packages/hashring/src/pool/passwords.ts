@@ -2,7 +2,7 @@
  * Keeps credentials out of a pool's messages, errors and status. The errors of `Ring` itself cannot mask them, because
  * replicated commands throw those, and an old log must replay to the same text.
  */
-import { isError, maskAddress, maskAddressesIn } from '@dsys/codec';
+import { isError, maskAddress, maskMessage } from '@dsys/codec';
 
 /** It also ends a cycle of causes. */
 const MAX_DEPTH = 8;
@@ -22,12 +22,21 @@ export function withoutCredentials(error: unknown): unknown {
   return safeErrors.get(error);
 }
 
+/** Runs a function that validates options or nodes, and masks any error that it throws. */
+export function maskingErrors<T>(run: () => T): T {
+  try {
+    return run();
+  } catch (error) {
+    throw withoutCredentials(error);
+  }
+}
+
 function maskError(error: unknown, depth: number): unknown {
-  if (typeof error === 'string') return maskAddressesIn(error);
+  if (typeof error === 'string') return maskMessage(error);
   if (!isError(error)) return error;
   if (depth === MAX_DEPTH) return undefined;
 
-  // A `DOMException` inherits these fields as getters, which do not work on a copy.
+  // An error may inherit the first four, as a `DOMException` does.
   const names = new Set(['name', 'message', 'stack', 'code', ...Object.getOwnPropertyNames(error)]);
   const copy = Object.setPrototypeOf(new Error(error.message), Object.getPrototypeOf(error));
   let isChanged = false;
@@ -41,7 +50,24 @@ function maskError(error: unknown, depth: number): unknown {
     isChanged ||= !Object.is(masked, value) || enumerable !== wasEnumerable;
     Object.defineProperty(copy, name, { value: masked, enumerable, writable: true, configurable: true });
   }
-  return isChanged ? copy : error;
+  if (!isChanged) return error;
+
+  forwardGetters(copy, error);
+  return copy;
+}
+
+/** The getters of an error's class may read private fields, which a copy lacks. */
+function forwardGetters(copy: object, error: object): void {
+  for (
+    let type = Object.getPrototypeOf(error);
+    Object.getPrototypeOf(type) !== null;
+    type = Object.getPrototypeOf(type)
+  ) {
+    for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(type))) {
+      if (get === undefined || Object.hasOwn(copy, name)) continue;
+      Object.defineProperty(copy, name, { get: () => Reflect.get(error, name), configurable: true });
+    }
+  }
 }
 
 const isCause = (name: string): boolean => name === 'cause' || name === 'errors';

@@ -1,10 +1,11 @@
 /** Node IDs that are URLs with passwords. */
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { Ring } from '../../src/index.js';
 import { openPool } from '../../src/pool/index.js';
 import { TestClock } from './clock.js';
 
-const URL = 'redis://:secret@cache:6379';
+const URL = 'redis://:hunter2@cache:6379';
 const open = (node) => node;
 let warnings: string[];
 
@@ -24,7 +25,7 @@ async function errorOf(node, probe = () => false): Promise<string> {
   return failed;
 }
 
-test.each([URL, 'redis://app:se/c@r t@cache:6379', 'redis://app:1secret@cache:6379'])(
+test.each([URL, 'redis://app:se/c@r t@cache:6379', 'redis://app:1hunter2@cache:6379'])(
   'the password in the ID %s is masked in errors',
   async (id) => {
     expect(await errorOf(id)).toBe(
@@ -42,10 +43,11 @@ test("a password is masked in the text of a client's error, and other words stay
 
 test.each([
   URL,
-  'app:secret@cache:11211',
-  'redis://cache?password=secret',
-  'https://secret@cache',
-  'wss://cache/#secret',
+  'app:hunter2@cache:11211',
+  'redis://cache?password=hunter2',
+  'https://hunter2@cache',
+  'wss://cache/#hunter2',
+  'wss://cache/v2/7Hhunter29',
 ])('the credential in the ID %s is masked in status() and in a printed error', async (id) => {
   const clock = new TestClock();
   const probe = () => Promise.reject(new Error(`cannot reach ${id}`));
@@ -53,13 +55,13 @@ test.each([
   const failed = pool.run('key', open).catch((error) => error);
   await clock.advance(1_000);
   expect(pool.status().nodes[0].id).toContain('cache');
-  expect(inspect([pool.status(), await failed], { depth: null })).not.toContain('secret');
+  expect(inspect([pool.status(), await failed], { depth: null })).not.toContain('hunter2');
   await pool.close();
 });
 
 function invalidUrlError() {
   try {
-    return new globalThis.URL('redis://:secret#x@cache:6379');
+    return new globalThis.URL('redis://:hunter2#x@cache:6379');
   } catch (error) {
     return error;
   }
@@ -71,7 +73,7 @@ circular.cause = circular;
 test.each([
   ['an invalid URL', invalidUrlError()],
   ['a nested cause', new TypeError('fetch failed', { cause: new AggregateError([new Error(URL)], 'all failed') })],
-  ['a command', Object.assign(new Error('WRONGPASS'), { code: 'AUTH', command: { name: 'auth', args: ['secret'] } })],
+  ['a command', Object.assign(new Error('WRONGPASS'), { code: 'AUTH', command: { name: 'auth', args: ['hunter2'] } })],
   ['a DOMException', new DOMException(URL, 'SyntaxError')],
   ['a cycle', circular],
 ])('an error with %s is masked in the cause and in events, and keeps its class and code', async (_, thrown) => {
@@ -82,7 +84,7 @@ test.each([
   const { cause } = await pool.run('key', open).catch((error) => error);
   await pool.close();
   expect(reported).toHaveLength(2);
-  expect(inspect([cause, reported], { depth: null })).not.toContain('secret');
+  expect(inspect([cause, reported], { depth: null })).not.toContain('hunter2');
   expect([cause.constructor, cause.name, cause.code]).toEqual([thrown.constructor, thrown.name, thrown.code]);
 });
 
@@ -94,7 +96,7 @@ test("events have the node's masked ID for logs, and the caller's own node", asy
   await pool.run('key', open).catch(() => undefined);
   const [{ id }] = pool.status().nodes;
   await pool.close();
-  expect(id).not.toContain('secret');
+  expect(id).not.toContain('hunter2');
   expect(events).toMatchObject([
     { id, node: URL },
     { id, node: URL },
@@ -105,7 +107,7 @@ test('a printed pool shows no URL, even while a node drains', async () => {
   const pool = openPool({ nodes: [{ id: 'a', url: URL }], open });
   const release = await pool.run('key', (_, { hold }) => hold());
   pool.setNodes([{ id: 'b', url: URL }]);
-  expect(inspect(pool, { depth: null })).not.toContain('secret');
+  expect(inspect(pool, { depth: null })).not.toContain('hunter2');
   release();
   await pool.close();
 });
@@ -138,4 +140,58 @@ test('a URL in place of the options or the list is not quoted', async () => {
   await new Promise((resolve) => pool.on('error', resolve));
   expect(pool.status().sourceError).toContain('got "a string"');
   await pool.close();
+});
+
+const LONG_URL = `redis://:${'hunter2'.repeat(6)}@cache:6379`;
+
+test.each([
+  ['a placement that removes an unknown node', [URL], { placement: () => Ring.of(['a']).without(URL) }],
+  ['a placement that is given a string', [URL], { placement: () => Ring.of(LONG_URL) }],
+  ['an ID that is not well formed', [`${LONG_URL}\ud800`], {}],
+  ['an addressOf that fails', [URL], { addressOf: () => new globalThis.URL('redis://:hunter2#x@cache:6379') }],
+])('the error for %s has no password, however the list arrives', async (_, nodes, options) => {
+  const fixed = openPool({ nodes: [], open, ...options });
+  const polling = openPool({ nodes: async () => nodes, open, ...options });
+  const reports = await Promise.all([
+    new Promise((resolve) => polling.on('error', resolve)),
+    (async () => openPool({ nodes, open, ...options }))().catch((error) => error),
+    (async () => fixed.setNodes(nodes))().catch((error) => error),
+  ]);
+
+  expect(reports).toEqual([expect.objectContaining({ during: 'nodes' }), expect.any(Error), expect.any(Error)]);
+  expect(inspect([reports, polling.status()], { depth: null })).not.toContain('hunter2');
+  await Promise.all([fixed.close(), polling.close()]);
+});
+
+test('a URL in place of a probe is masked', () => {
+  expect(() => openPool({ nodes: ['a'], open, probe: URL })).toThrow('got "redis://***@cache:6379"');
+});
+
+async function reasonOf(thrown: unknown) {
+  const pool = openPool({ nodes: ['a'], open });
+  const [{ reason }] = await pool.runMany(['key'], () => Promise.reject(thrown));
+  await pool.close();
+  return reason;
+}
+
+class HttpError extends Error {
+  readonly #status = 401;
+  get status(): number {
+    return this.#status;
+  }
+}
+
+test('the reason in a result of runMany is masked, and keeps its class and getters', async () => {
+  const reason = await reasonOf(Object.assign(new HttpError(`${URL} refused`), { command: { args: ['hunter2'] } }));
+  expect(inspect(reason, { depth: null })).not.toContain('hunter2');
+  expect([reason.constructor, reason.message, reason.status]).toEqual([
+    HttpError,
+    'redis://***@cache:6379 refused',
+    401,
+  ]);
+});
+
+test('a reason without a credential is the error that the callback threw', async () => {
+  const thrown = new HttpError('not found');
+  expect(await reasonOf(thrown)).toBe(thrown);
 });

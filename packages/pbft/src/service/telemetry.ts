@@ -1,4 +1,5 @@
 /** A member's health, and the metrics and log lines that its node does not have. */
+import { maskMessage } from '@dsys/codec';
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
 import { type CommandRunner, type MetricSet, observeHealth, programmingErrorLog } from '@dsys/core/service/internal';
@@ -50,7 +51,7 @@ const divergenceHint = ({ formatVersion }: PbftNode): string =>
 export function errorLog(node: string, log: Log, clock: Clock): CommandRunner['onError'] {
   const logProgrammingError = programmingErrorLog(node, log, clock);
   return (command, thrown, original) => {
-    log('debug', 'a call threw an error', { node, command, error: `${thrown.name}: ${thrown.message}` });
+    log('debug', 'a call threw an error', { node, command, error: `${thrown.name}: ${maskMessage(thrown.message)}` });
     logProgrammingError(command, thrown, original);
   };
 }
