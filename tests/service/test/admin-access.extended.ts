@@ -1,5 +1,6 @@
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
+import { memoryNetwork } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
 import { secretOf, setup } from './tcp-cluster.js';
 
@@ -7,7 +8,7 @@ describe.each([
   ['raft', raft.replicate],
   ['paxos', paxos.replicate as unknown as typeof raft.replicate],
 ])('the admin API of a %s member on loopback', (_, replicate) => {
-  async function startAlone(security: object, access: object = {}) {
+  async function startAlone(security: object, access: object = {}, network: object = {}) {
     const { members, spare, start } = await setup(security, replicate);
     const logs: string[] = [];
     const log = (level: string, message: string) => logs.push(`${level} ${message}`);
@@ -16,6 +17,7 @@ describe.each([
       create: 'if-all-empty',
       admin: { listen: spare[0], ...access },
       log,
+      ...network,
     });
 
     async function statusOf(path: string, init: object = {}) {
@@ -26,8 +28,13 @@ describe.each([
     return { logs, statusOf };
   }
 
-  test('serves only probes and metrics with a secret and no token, and the member logs the remedy', async () => {
-    const { logs, statusOf } = await startAlone({ secret: secretOf('node') });
+  const customTransport = () => ({ members: ['n1'], transport: memoryNetwork().join('n1') });
+
+  test.each([
+    ['a secret', () => startAlone({ secret: secretOf('node') })],
+    ['a custom transport', () => startAlone({}, {}, customTransport())],
+  ])('serves only probes and metrics with %s and no token, and the member logs the remedy', async (_, start) => {
+    const { logs, statusOf } = await start();
     for (const path of ['/live', '/ready', '/metrics?x']) expect(await statusOf(path), path).toBe(200);
     for (const path of ['/status', '/backup', '/rescue', '/metrics/backup', '/backup?/metrics']) {
       expect(await statusOf(path), path).toBe(403);
@@ -36,9 +43,13 @@ describe.each([
     expect(logs).toContainEqual(expect.stringMatching(/^warn .*admin: { listen, token }/));
   });
 
-  test('serves the holder of the token', async () => {
-    const token = secretOf('admin');
-    const { statusOf } = await startAlone({ secret: secretOf('node') }, { token });
+  const token = secretOf('admin');
+
+  test.each([
+    ['a secret', () => startAlone({ secret: secretOf('node') }, { token })],
+    ['a custom transport', () => startAlone({}, { token }, customTransport())],
+  ])('with %s, serves the holder of the token', async (_, start) => {
+    const { statusOf } = await start();
     expect(await statusOf('/backup')).toBe(401);
     expect(await statusOf('/backup', { headers: { authorization: `Bearer ${token}` } })).toBe(200);
   });

@@ -7,7 +7,7 @@ type Listener = (request: IncomingRequest, response: OutgoingReply) => void;
 const MONITORING_ROUTES: readonly string[] = ['live', 'ready', 'metrics'];
 
 export const MONITORING_ONLY =
-  'the admin API serves only probes and metrics, because the member has credentials but no admin token. Restart it with admin: { listen, token }, or dsys kv serve with DSYS_ADMIN_TOKEN';
+  'the admin API serves only probes and metrics, because the member has credentials or a custom transport, but no admin token. Restart it with admin: { listen, token }, or dsys kv serve with DSYS_ADMIN_TOKEN';
 
 /** Returns a listener that passes on the probes and `GET metrics`, and answers other requests with status 403. */
 export const monitoringOnly =

@@ -69,7 +69,7 @@ export interface ReplicateOptions<NodeOptions = object> extends MemberOptions<No
   readonly memberNames?: string | readonly string[] | undefined;
   /**
    * Address of the HTTP admin API that the `dsys` command uses, such as `{ listen: '127.0.0.1:9101', token }`. With
-   * `secret` or `tls`, and on PBFT, it serves only probes and metrics unless it has a `token`.
+   * `secret`, `tls` or `transport`, and on PBFT, it serves only probes and metrics unless it has a `token`.
    *
    * @defaultValue none
    */
