@@ -1,6 +1,5 @@
 /** Finds the codes that an error can have, and the comment of each. */
 import {
-  Comment,
   type CommentDisplayPart,
   type DeclarationReflection,
   type ProjectReflection,
@@ -11,9 +10,6 @@ import { readText } from './page-files.js';
 import { isError, targetOf } from './symbols.js';
 
 type Code = [code: string, description: CommentDisplayPart[]];
-
-/** Starts the comment of a member that is never thrown, but stays in its union so that released programs compile. */
-const UNUSED = 'Unused.';
 
 export function errorCodesOf(error: DeclarationReflection): Code[] {
   const property = isError(error) ? error.children?.find(({ name }) => name === 'code') : undefined;
@@ -37,7 +33,6 @@ export function undocumentedCodes(project: ProjectReflection): string[] {
 }
 
 function codesIn(type: SomeType | undefined, description: CommentDisplayPart[]): Code[] {
-  if (Comment.combineDisplayParts(description).startsWith(UNUSED)) return [];
   if (type?.type === 'union') return type.types.flatMap((part, i) => codesIn(part, type.elementSummaries?.[i] ?? []));
   if (type?.type === 'reference') return codesIn(targetOf(type)?.type, description);
   return type?.type === 'literal' && typeof type.value === 'string' ? [[type.value, description]] : [];

@@ -15,8 +15,6 @@ export type StoreFailureCode =
   | 'conflict'
   /** `addPrefix` found keys or tombstones under the prefix. Choose an unused prefix. */
   | 'prefix-in-use'
-  /** Unused. A call waits while a rule is being added for its key's prefix. */
-  | 'prefix-reserved'
   /** A replica of the quorum store has reached `quotaBytes`. Delete keys, add nodes, or raise the heap limit. */
   | 'quota-exceeded'
   /** The disk of a replica of the quorum store is full. Free space on it, or add nodes. */
@@ -158,9 +156,7 @@ export type OutcomeUnknownCode =
    * A lock or permit of the key-value store was lost before its work ended, so another holder may have run at the same
    * time. Check what the work wrote, or fence its writes. If this is frequent, raise `ttlSeconds`.
    */
-  | 'lock-lost'
-  /** Unused. The remaining codes of the stores are in this type only for compatibility. */
-  | StoreFailureCode;
+  | 'lock-lost';
 
 /**
  * The command may have been applied, or may still be. It is applied at most once, but a new call is a new command.
