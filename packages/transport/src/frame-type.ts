@@ -1,9 +1,6 @@
 import { isByteLike } from '@dsys/codec';
 import type { Lane, NodeId, SendResult, Transport } from './transport.js';
 
-/** `SendResult` omits this result: typed code cannot cause it, and its exhaustive switches must keep compiling. */
-export const WRONG_TYPE = 'wrong-type' as SendResult;
-
 let hasWarned = false;
 
 /**
@@ -20,5 +17,5 @@ export function sendOtherType(transport: Pick<Transport, 'send'>, to: NodeId, fr
     );
   }
   hasWarned = true;
-  return WRONG_TYPE;
+  return 'wrong-type';
 }

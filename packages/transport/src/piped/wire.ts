@@ -8,8 +8,8 @@
  *
  * A batch without frames is an acknowledgement or a heartbeat, and is not counted. A fragment counts as a batch.
  *
- * Version 2 adds fragments. The accepting side answers in the dialer's version. A node that has only version 1 rejects
- * version 2, and the dialer then tries again with version 1.
+ * Version 2 adds fragments. WebSocket and NATS dial with it, and message ports with version 1. The accepting side answers in
+ * the dialer's version.
  */
 import {
   ByteReader,

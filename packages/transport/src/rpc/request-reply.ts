@@ -1,5 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import {
+  assert,
   type ByteWriter,
   checkBytes,
   integerWithin,
@@ -284,6 +285,7 @@ export class RequestReply {
     while (isWanted()) {
       const result = this.send(to, message);
       if (result === 'queued') return;
+      assert(result !== 'wrong-type', 'an encoded message is bytes');
       if (result !== 'full') throw new CallError(result, `cannot send to ${String(to)}: ${result}`);
       await this.transport.writable(to, this.lane);
     }

@@ -1,5 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import {
+  assert,
   checkBytes,
   integerWithin,
   isDecodeError,
@@ -427,6 +428,7 @@ export class Streams {
         stream.isAnnounced = true;
         return;
       }
+      assert(result !== 'wrong-type', 'an encoded message is bytes');
       if (result !== 'full') throw new CallError(result, `cannot send to ${String(stream.to)}: ${result}`);
       await stream.unlessFailed(this.transport.writable(stream.to, lane));
     }

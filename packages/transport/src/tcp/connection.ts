@@ -168,8 +168,8 @@ export class Connection implements FrameSink {
 
   /**
    * Resolves to whether the peer has read all written frames, which may still be in the kernel's buffers. Frames have no
-   * acknowledgements, so this sends a goodbye, which has one. Peers of version 0.5 and earlier only close the socket. That
-   * proves nothing, because a crash closes it too.
+   * acknowledgements, so this sends a goodbye, which has one. A closed socket proves
+   * nothing, because a crash closes it too.
    */
   async confirmDelivery(): Promise<boolean> {
     if (!this.hasSentFrames) return true;

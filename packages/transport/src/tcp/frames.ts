@@ -5,7 +5,7 @@
  *     0 .. 0xfffffeff   frame
  *     0xffffff00 + r    goodbye with reason r
  *     0xfffffff0        heartbeat
- *     0xfffffff1        acknowledgement of a goodbye. Earlier releases never see it: they stop reading at their goodbye.
+ *     0xfffffff1        acknowledgement of a goodbye.
  *
  * **Allocation.** The reader never allocates based on an announced length. It holds only the bytes of a partial frame
  * that have arrived.

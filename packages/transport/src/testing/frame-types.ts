@@ -1,4 +1,3 @@
-import { WRONG_TYPE } from '../frame-type.js';
 import { holds, inbox, numbered, settle, until } from './harness.js';
 import { sent } from './lifecycle.js';
 import type { CaseDraft } from './suite.js';
@@ -15,7 +14,11 @@ export const frameTypeCases: readonly CaseDraft[] = [
       const views = [new DataView(buffer), Uint16Array.of(256), Float64Array.of(0.5), BigInt64Array.of(1n)];
       for (const value of ['text', '', 7, null, undefined, {}, { length: 4 }, ['a'], [256], buffer, ...views]) {
         const result = sent(a, 'b', value as Uint8Array);
-        holds(result === WRONG_TYPE, 'send refuses a value that is not bytes', `it returned ${result} for "${value}"`);
+        holds(
+          result === 'wrong-type',
+          'send refuses a value that is not bytes',
+          `it returned ${result} for "${value}"`,
+        );
       }
 
       sent(a, 'b', numbered(1, 10));

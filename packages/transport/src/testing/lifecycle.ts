@@ -1,9 +1,8 @@
-import { WRONG_TYPE } from '../frame-type.js';
 import type { Lane, SendResult, Transport } from '../transport.js';
 import { holds, inbox, numbered, resolves, sendWhenPossible, settle, type TransportHarness, until } from './harness.js';
 import type { CaseDraft } from './suite.js';
 
-const RESULTS: readonly SendResult[] = ['queued', 'full', 'unknown-peer', 'too-large', 'closed', WRONG_TYPE];
+const RESULTS: readonly SendResult[] = ['queued', 'full', 'unknown-peer', 'too-large', 'wrong-type', 'closed'];
 
 /** Calls `send`, and fails the case when it throws. */
 export function sent(transport: Transport, to: string, frame: Uint8Array, lane?: Lane): SendResult {

@@ -110,23 +110,21 @@ test('a closed socket is redialed with growing delays, which only a stable conne
   expect(machine.next).toBe(25);
 });
 
-test('after a peer has rejected version 2, only the next connection uses version 1', async () => {
-  const { machine } = dialling();
-  const reject = () => FakeSocket.latest.tell('message', { data: encodeGoodbye('other-carrier-version', '') });
-  const welcome = () => FakeSocket.latest.welcome();
-  for (const [version, respond] of [
-    [2, reject],
-    [1, welcome],
-    [2, welcome],
-  ] as const) {
+test('a peer that rejects the version is reported, and is dialed again with the same one', async () => {
+  const { machine, node } = dialling();
+  const reasons: string[] = [];
+  node.on('rejected', ({ reason }) => reasons.push(reason));
+  for (let attempt = 0; attempt < 2; attempt++) {
     await ticks();
     const send = vi.spyOn(FakeSocket.latest, 'send');
     FakeSocket.latest.tell('open');
-    expect(decodeMessage(send.mock.calls[0]![0])).toMatchObject({ hello: { version } });
-    respond();
+    expect(decodeMessage(send.mock.calls[0]![0])).toMatchObject({ hello: { version: 2 } });
+    FakeSocket.latest.tell('message', { data: encodeGoodbye('other-carrier-version', '') });
     FakeSocket.latest.tell('close');
     machine.pass(100);
   }
+  await ticks();
+  expect(reasons).toEqual(['other-carrier-version', 'other-carrier-version']);
 });
 
 test('a socket that never opens, or opens and stays silent, times out after handshakeTimeoutMs', async () => {

@@ -59,7 +59,14 @@ export class Counts {
   /** Steps by the type of their input. */
   readonly steps: Map<string, number> = new Map();
   /** Outgoing frames, by the transport's result. */
-  readonly sent: Record<SendResult, number> = { queued: 0, full: 0, 'unknown-peer': 0, 'too-large': 0, closed: 0 };
+  readonly sent: Record<SendResult, number> = {
+    queued: 0,
+    full: 0,
+    'unknown-peer': 0,
+    'too-large': 0,
+    'wrong-type': 0,
+    closed: 0,
+  };
   /** Frames that arrived and were dropped, by reason. */
   readonly rejected: Record<FrameFault, number> = { full: 0, unverified: 0, malformed: 0 };
   /** Completed requests, by outcome. */
