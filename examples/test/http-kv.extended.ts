@@ -1,9 +1,11 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { request } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { certify, OPENSSL, testWith } from '@dsys/machine-kit';
+import { expect, test, vi } from 'vitest';
 import { Client } from '../advanced/http-kv/client.js';
 import { freePorts } from '../advanced/http-kv/free-ports.js';
 import type { Node } from '../advanced/http-kv/protocols.js';
@@ -86,12 +88,58 @@ test('http-kv: shutdown completes while an idle client is connected', async () =
   rmSync(folder, { recursive: true });
 });
 
+test('http-kv: requests from web pages are refused', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'http-kv-pages-'));
+  const [port] = await freePorts(1);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', folder, `n1=127.0.0.1:${port}`);
+  const ending = ended(child);
+  async function statusOf(headers: Record<string, string>): Promise<number> {
+    const sent = request(`http://127.0.0.1:${port! + 1000}/keys/x`, { method: 'POST', headers }).end('{"value":1}');
+    const [response] = await once(sent, 'response');
+    return response.resume().statusCode;
+  }
+
+  try {
+    await Promise.race([once(child.stdout, 'data'), ending]);
+    expect(await statusOf({ origin: 'https://page.example' })).toBe(403);
+    expect(await statusOf({ host: 'page.example' })).toBe(403);
+    expect(await statusOf({})).toBe(200);
+  } finally {
+    child.kill('SIGKILL');
+    await ending;
+    rmSync(folder, { recursive: true });
+  }
+});
+
+testWith([OPENSSL], 'http-kv: with TLS, the client API serves only callers with a certificate', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'http-kv-tls-'));
+  certify(folder, ['n1', 'client']);
+  const [cert, key, ca] = ['client.crt', 'client.key', 'ca.crt'].map((name) => readFileSync(join(folder, name)));
+  const [port] = await freePorts(1);
+  vi.stubEnv('TLS', folder);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
+  vi.unstubAllEnvs();
+  const ending = ended(child);
+
+  try {
+    await Promise.race([once(child.stdout, 'data'), ending]);
+    expect(await new Client({ n1: `https://127.0.0.1:${port! + 1000}` }, { cert, key, ca }).put('x', 1)).toBe(1);
+    await expect(fetch(`http://127.0.0.1:${port! + 1000}/keys/x`)).rejects.toThrow('fetch failed');
+  } finally {
+    child.kill('SIGKILL');
+    await ending;
+    rmSync(folder, { recursive: true });
+  }
+});
+
 test("http-kv: redirects use a reachable host, never a wildcard address or the client's loopback", () => {
   const at = (address: string, peers: readonly { id: string; address: string }[] = []) => {
     const status = { peers, members: { voters: [{ id: 'n1', address }], learners: [] } };
-    return (host?: string) => clientUrl({ status: () => status } as unknown as Node, 'n1', host);
+    return (host?: string, scheme?: string) =>
+      clientUrl({ status: () => status } as unknown as Node, 'n1', host, scheme);
   };
   expect(at('10.0.0.1:7001')('n2:8002')).toBe('http://10.0.0.1:8001');
+  expect(at('10.0.0.1:7001')('n2:8002', 'https')).toBe('https://10.0.0.1:8001');
   expect(at('[2001:db8::1]:7001')()).toBe('http://[2001:db8::1]:8001');
   expect(at('127.0.0.1:7001')('kv.example.org:8002')).toBe('http://kv.example.org:8001');
   expect(at('0.0.0.0:7001')('192.168.1.9:8002')).toBe('http://192.168.1.9:8001');

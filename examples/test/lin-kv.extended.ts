@@ -1,7 +1,9 @@
+import { fileURLToPath } from 'node:url';
 import { ClientSession, decodeCommand } from '@dsys/core/sessions';
 import { OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import { Client } from '../advanced/lin-kv/client.js';
+import { readOptions } from '../advanced/lin-kv/options.js';
 import { answerOf, applyOnce, type Command, valueIn } from '../advanced/lin-kv/register.js';
 import { encodeOperation } from '../advanced/lin-kv/store.js';
 import { Trio } from './lin-kv.js';
@@ -73,4 +75,16 @@ test('lin-kv: a register deduplicates late commands and reports evicted sessions
   for (let session = 3; session < 300; session++) apply(put(new ClientSession(session), 'grey').bytes);
   expect(apply(red.bytes)).toBe('session-expired');
   expect(valueIn(register)).toEqual(bytes('grey'));
+});
+
+test('lin-kv: the client port is on loopback, unless clients need certificates', () => {
+  const node = ['--id', 'n1', '--members', 'n1=127.0.0.1:7101', '--data', 'data', '--clients'];
+  expect(readOptions([...node, '8101'])).toMatchObject({ clients: { host: '127.0.0.1' } });
+  for (const host of ['0.0.0.0', '::', '127.0.0.1.example']) {
+    expect(() => readOptions([...node, `${host}:8101`])).toThrow('would admit anyone');
+  }
+
+  // The options only read these files.
+  const tls = ['--cert', '--key', '--ca'].flatMap((name) => [name, fileURLToPath(import.meta.url)]);
+  expect(readOptions([...node, '0.0.0.0:8101', ...tls])).toMatchObject({ clients: { host: '0.0.0.0' } });
 });

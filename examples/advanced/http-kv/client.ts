@@ -2,7 +2,7 @@
  * A client for the service. `openClient` finds the leader and retries until it gets a response. Retried commands are
  * deduplicated.
  */
-import { openClient } from '@dsys/core/clients';
+import { type ClientOptions, openClient } from '@dsys/core/clients';
 import { type Command, decode, encode } from './store.js';
 
 /** Long enough for several elections, because waiting is preferable to an unknown outcome. */
@@ -11,10 +11,10 @@ const TIMEOUT_MS = 60_000;
 export class Client {
   private readonly cluster: ReturnType<typeof openClient>;
 
-  /** `nodes` maps node IDs to client URLs: `{ n1: 'http://127.0.0.1:8001' }`. */
-  constructor(nodes: Readonly<Record<string, string>>) {
+  /** `nodes` maps node IDs to client URLs: `{ n1: 'http://127.0.0.1:8001' }`. `https` URLs need `tls`. */
+  constructor(nodes: Readonly<Record<string, string>>, tls?: ClientOptions['tls']) {
     const doors = Object.entries(nodes).map(([id, url]) => [id, `${url}/client`]);
-    this.cluster = openClient({ nodes: Object.fromEntries(doors), timeoutMs: TIMEOUT_MS });
+    this.cluster = openClient({ nodes: Object.fromEntries(doors), timeoutMs: TIMEOUT_MS, ...(tls && { tls }) });
   }
 
   async get(key: string): Promise<number | null> {

@@ -11,11 +11,11 @@
  * 2000.
  *
  * Environment: CLUSTER is the cluster name. DISK is the incarnation of a replacement disk. LISTEN=0.0.0.0 binds to all
- * interfaces. TLS=FOLDER enables mutual TLS for peers and the admin API (`FOLDER/n1.crt`, `n1.key`, `ca.crt`). Without
- * TLS, all addresses must be on loopback.
+ * interfaces. TLS=FOLDER enables mutual TLS for peers, clients and the admin API (`FOLDER/n1.crt`, `n1.key`, `ca.crt`). For
+ * HTTP tools to follow redirects, each certificate must also name its host. Without TLS, all addresses must be on loopback.
  */
 import { readFileSync } from 'node:fs';
-import { createServer as createHttp, type Server } from 'node:http';
+import { createServer as createHttp, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttps } from 'node:https';
 import { parseArgs } from 'node:util';
 import { withBufferedSnapshots } from '@dsys/core';
@@ -60,11 +60,9 @@ const parts = {
 const members = [...peers].map(([member, address]) => ({ id: member, address }));
 const node = await (how === 'bootstrap' ? Node.bootstrap({ ...parts, members }) : Node[how](parts));
 
-const clients = createHttp(clientsFace(node, store, (member, askedHost) => clientUrl(node, member, askedHost)));
-const operators: Server =
-  tls === null
-    ? createHttp(operatorListener(node))
-    : createHttps({ ...tls, requestCert: true, rejectUnauthorized: true }, operatorListener(node));
+const scheme = tls === null ? 'http' : 'https';
+const clients = serverOf(clientsFace(node, store, (member, askedHost) => clientUrl(node, member, askedHost, scheme)));
+const operators = serverOf(operatorListener(node));
 const endings = [clients, operators].map(endingOf);
 process.once('SIGTERM', () => void shutDown());
 process.once('SIGINT', () => void shutDown());
@@ -81,6 +79,12 @@ async function shutDown(): Promise<void> {
   if (next !== undefined) await node.transferLeadership(next.id);
   await Promise.all(endings.map((end) => end()));
   await node.close();
+}
+
+/** With TLS, every caller needs a certificate. Without it, `openTcp` has already refused any host but loopback. */
+function serverOf(listener: RequestListener): Server {
+  if (tls === null) return createHttp(listener);
+  return createHttps({ ...tls, requestCert: true, rejectUnauthorized: true }, listener);
 }
 
 function listening(server: Server, at: number, on: string): Promise<void> {

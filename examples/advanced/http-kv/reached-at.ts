@@ -15,13 +15,14 @@ export function hostAndPort(address: string): { readonly host: string; readonly 
  * Returns the client URL of another member, or null if it is unknown. For a member on the local machine, the URL reuses
  * `askedHost`, the client's `Host` header.
  */
-export function clientUrl(node: Node, member: string, askedHost = ''): string | null {
+export function clientUrl(node: Node, member: string, askedHost = '', scheme = 'http'): string | null {
   const { members, peers } = node.status();
   const known = [...peers, ...(members?.voters ?? []), ...(members?.learners ?? [])]; // the transport's address is more recent than the one in the log
   const address = known.find(({ id }) => id === member)?.address;
   if (address === undefined || address === '') return null;
   const { host, port } = hostAndPort(address);
   const asked = `http://${askedHost}`;
-  if (isLocalAddress(address)) return URL.canParse(asked) ? `http://${new URL(asked).hostname}:${port + 1000}` : null;
-  return `http://${host.includes(':') ? `[${host}]` : host}:${port + 1000}`;
+  if (isLocalAddress(address))
+    return URL.canParse(asked) ? `${scheme}://${new URL(asked).hostname}:${port + 1000}` : null;
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port + 1000}`;
 }

@@ -11,7 +11,9 @@
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { TLSSocket } from 'node:tls';
 import { type ClientHandler, createClientHandler } from '@dsys/core/clients';
+import { isLocalAddress } from '@dsys/raft';
 import type { Node } from './protocols.js';
 import { type Command, decode, encode, type Store } from './store.js';
 
@@ -39,7 +41,7 @@ export function clientsFace(
   });
 
   return (request, response) => {
-    // A cross-origin page cannot send this content type without a CORS preflight.
+    if (isFromWebPage(request)) return void response.writeHead(403).end();
     if (request.url === '/client' && request.headers['content-type'] === BYTES)
       return void serveBinaryRequest(clientHandler, request, response).catch(() => request.socket.destroy());
     void answer(request)
@@ -78,6 +80,10 @@ export function clientsFace(
     return result.outcome === 'applied' ? { status: 200, body: { value: decode(result.answer) } } : refusal(result);
   }
 }
+
+/** A page in a local browser can reach loopback. It sends `Origin` or, after DNS rebinding, its own name as `Host`. */
+const isFromWebPage = ({ headers, socket }: IncomingMessage): boolean =>
+  headers.origin !== undefined || (!(socket instanceof TLSSocket) && !isLocalAddress(headers.host ?? ''));
 
 async function serveBinaryRequest(
   clientHandler: ClientHandler,

@@ -13,7 +13,7 @@ lin-kv --id n1 --members n1=HOST:PORT,n2=HOST:PORT,n3=HOST:PORT --clients [HOST:
   --id ID             this node
   --members LIST      where peers reach each node, the same list on all: with it a cluster begins. Later starts go on from
                       the disk, and may leave it out if they say where to --listen
-  --clients PORT      where clients connect; on 127.0.0.1 unless a host is named
+  --clients PORT      where clients connect; on 127.0.0.1 unless a host is named. Beyond loopback, it needs --cert
   --data FOLDER       the log and snapshots. An empty one is a new node's: never start a node that has lost its disk so
   --listen HOST:PORT  where peers connect, if not at the address in --members
   --via LIST          where this node reaches some members instead: n2=HOST:PORT,…
@@ -23,6 +23,8 @@ lin-kv --id n1 --members n1=HOST:PORT,n2=HOST:PORT,n3=HOST:PORT --clients [HOST:
   --cert --key --ca   files in PEM: TLS with certificates on both sides, for peers and clients. A node's names its id
 
 Without options but --protocol: Maelstrom's protocol on stdin and stdout, durable in $NODE_DATA_DIR where that is set.`;
+
+const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|::1)$/;
 
 /**
  * Parses the arguments, and throws errors with user-facing messages. Returns just the protocol if no other option was
@@ -70,6 +72,9 @@ export function readOptions(args: readonly string[]): TcpNodeOptions | Protocol 
   const { cert, key, ca } = values;
   const files = [cert, key, ca].filter((file) => file !== undefined);
   if (files.length % 3 !== 0) throw new Error('--cert, --key and --ca go together');
+  if (files.length === 0 && !LOOPBACK.test(host)) {
+    throw new Error(`--clients on ${host} would admit anyone. Use a loopback address, or pass --cert, --key and --ca`);
+  }
   return {
     protocol,
     id,
