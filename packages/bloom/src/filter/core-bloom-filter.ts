@@ -130,7 +130,7 @@ export class CoreBloomFilter extends Printable implements BloomParameters {
    * Adds a key unless it has been seen before, to detect duplicates. Returns true if the key was definitely new.
    *
    * @throws BloomError `filter-full` if the filter is so full that over about 13 % of new keys would count as duplicates.
-   * To accept such a rate, call {@link has} and {@link add}.
+   * To accept such a rate, call {@link has} and {@link add}, or size the filter for it with `layout: 'classic'`.
    * @example
    * ```ts
    * import { BloomFilter } from '@dsys/bloom';

@@ -1,6 +1,9 @@
 /**
  * Detects a filter that is far beyond its capacity. A filter does not store its capacity, and replicas must agree, so the
- * verdict depends only on the bits. Setting a bit never reverses it.
+ * verdict depends only on the parameters and the bits. Setting a bit never reverses it.
+ *
+ * A filter is overfull if it exceeds `MAX_RATE`, and has more bits set than its parameters allow at capacity. Only the
+ * classic layout reveals that number, through its hash count (decision 15).
  */
 import { popcount } from '../arithmetic/popcount.js';
 import { BloomError } from '../errors.js';
@@ -8,19 +11,17 @@ import type { BloomParameters } from './sizing.js';
 
 /** The highest false positive rate that is tolerated. It leaves a filter that was sized for 10 % a margin. */
 const MAX_RATE = 0.125;
-/** A full classic filter with two hashes has this share of its bits set, even if it was sized for a higher rate. */
-const MAX_FILL_AT_CAPACITY = 0.62;
 /** The fill is judged from this many words, so that the cost does not depend on the size. */
 const SAMPLE_WORDS = 2048;
 /** The count stops once it is this many bits behind the limit, which takes a few words within the capacity. */
 const MAX_DEFICIT_BITS = 48;
 
-/** The tolerated number of set bits per word, by hash count. */
+/** The tolerated number of set bits per word, by hash count. With 8 hashes, both layouts have the same limit. */
 const bitsPerWord: number[] = [];
 
 /** Throws `BloomError` (`filter-full`) if the filter takes more than about an eighth of new keys for duplicates. */
 export function checkNotOverfull(words: Uint32Array, hashCount: number): void {
-  bitsPerWord[hashCount] ??= bitsPerWordAt(MAX_RATE, hashCount, MAX_FILL_AT_CAPACITY);
+  bitsPerWord[hashCount] ??= bitsPerWordAt(MAX_RATE, hashCount, maxFillAtCapacity(hashCount));
   if (fillIfAbove(words, bitsPerWord[hashCount]) > 0) throw overfull();
 }
 
@@ -32,7 +33,7 @@ export function checkGenerationsNotOverfull(
   generations: readonly { words: Uint32Array }[],
   { layout, hashCount }: BloomParameters,
 ): void {
-  const minFill = layout === 'classic' ? MAX_FILL_AT_CAPACITY : 0;
+  const minFill = layout === 'classic' ? maxFillAtCapacity(hashCount) : 0;
   const limit = bitsPerWordAt(MAX_RATE / generations.length, hashCount, minFill);
   let passRate = 1;
   for (const { words } of generations) {
@@ -45,6 +46,15 @@ export function checkGenerationsNotOverfull(
     passRate *= 1 - rate;
   }
   if (1 - passRate > MAX_RATE) throw overfull();
+}
+
+/**
+ * Returns a bound for the share of set bits in a classic filter at its capacity, whatever its rate. The best hash count
+ * sets half of the bits. Rounding it to an integer raises that to at most 0.62 with two hashes, 0.57 with three and 0.55
+ * with four, and the bound adds a margin. One hash serves all rates from 38 % up to 1, so its bound is infinite.
+ */
+function maxFillAtCapacity(hashCount: number): number {
+  return 0.52 + 0.15 / (hashCount - 1);
 }
 
 /** Returns the number of set bits per word at a rate. Rounding makes it independent of the runtime's `**`. */
@@ -71,6 +81,6 @@ function overfull(): BloomError {
   return new BloomError(
     'filter-full',
     'this filter is so full that addIfNew would take over 10 % of new keys for duplicates. Raise `expected`, or use a ' +
-      'ScalableBloomFilter. To accept that rate, call has() and add().',
+      "ScalableBloomFilter. To accept that rate, call has() and add(), or size a new filter for it with layout: 'classic'.",
   );
 }

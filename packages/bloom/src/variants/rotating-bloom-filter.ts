@@ -225,7 +225,7 @@ export class RotatingBloomFilter extends Printable {
    * Adds a key. Returns true if it was definitely absent from all generations.
    *
    * @throws BloomError `filter-full` while the generations are so full that over about 13 % of new keys would count as
-   * duplicates. To accept such a rate, call {@link has} and {@link add}.
+   * duplicates. To accept such a rate, call {@link has} and {@link add}, or size the filter for it with `layout: 'classic'`.
    */
   addIfNew(key: Key | HashedKey): boolean {
     if (arguments.length > 1) checkOneArgument('addIfNew', arguments);
