@@ -27,13 +27,13 @@ test('the lean ring places every key like the full ring, after every change', ()
 });
 
 test('the fast path of a full ring finds the same owners as the lean ring, also across the end of the circle', () => {
-  const ids = [...'abcdefghij'];
-  for (const size of [1, 3, 10])
+  const ids = keysOf(70);
+  for (const size of [1, 2, 3, 10, 70])
     for (const pointsPerNode of [1, 4]) {
       const whole = Ring.of(ids.slice(0, size), { pointsPerNode });
       const small = lean.Ring.of(ids.slice(0, size), { pointsPerNode });
       const lists = (ring: lean.Ring<string>) =>
-        keysOf(40).flatMap((key) => [1, 2, 3, 8, 9, 11].map((n) => ring.owners(key, { n }).join()));
+        keysOf(40).flatMap((key) => [1, 2, 3, 4, 8, 9, 11].map((n) => ring.owners(key, { n }).join()));
       expect(lists(whole)).toEqual(lists(small));
     }
 });

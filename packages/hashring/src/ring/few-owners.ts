@@ -6,6 +6,7 @@ import { checkOwnersOptions } from '../preference.js';
 import type { CoreRing } from './core-ring.js';
 import { defaultDialect } from './default-dialect.js';
 import { type Key, RING_SEED } from './dialect.js';
+import type { PointTable } from './points.js';
 
 const MAX_OWNERS = 8;
 /** The indices of the nodes found so far. Calls can share it, because no user code runs during the search. */
@@ -13,20 +14,57 @@ const chosen = /* @__PURE__ */ new Uint32Array(MAX_OWNERS);
 
 /** Returns the same nodes as `preferenceList`, or undefined if the options need that function or are invalid. */
 export function fewOwners<N extends RingNode>(ring: CoreRing<N>, key: Key, options: OwnersOptions<N>): N[] | undefined {
-  const { table, dialect } = ring;
+  if (ring.dialect !== defaultDialect) return undefined;
+
+  const { table } = ring;
   const { nodes } = ring.roster;
   const { n, spread, skip } = checkOwnersOptions(options);
-  if (dialect !== defaultDialect || spread !== undefined || skip) return undefined;
+  if (spread !== undefined || skip) return undefined;
   if (!(Number.isInteger(n) && n >= 1 && n <= MAX_OWNERS && n <= nodes.length)) return undefined;
 
+  // Every node has a point in this dialect, so each search ends within one turn.
+  const start = table.atOrAbove(xxh32(key, RING_SEED));
+  return n <= 3 ? upToThree(table, nodes, start, n) : upToEight(table, nodes, start, n);
+}
+
+/**
+ * The usual replication factors need no scratch array, and a literal is cheaper than `new Array(n)`. The point at `count`
+ * repeats point 0, so point 1 follows it.
+ */
+function upToThree<N>({ owners, count }: PointTable, nodes: readonly N[], start: number, n: number): N[] {
+  const first = owners[start]!;
+  if (n === 1) return [nodes[first]!];
+
+  let i = start;
+  let second = first;
+  while (second === first) {
+    i = i < count ? i + 1 : 1;
+    second = owners[i]!;
+  }
+  if (n === 2) return [nodes[first]!, nodes[second]!];
+
+  let third = first;
+  while (third === first || third === second) {
+    i = i < count ? i + 1 : 1;
+    third = owners[i]!;
+  }
+  return [nodes[first]!, nodes[second]!, nodes[third]!];
+}
+
+function upToEight<N>(table: PointTable, nodes: readonly N[], start: number, n: number): N[] {
   const found = new Array<N>(n);
-  // Every node has a point in this dialect, so the search ends within one turn.
-  for (let i = table.atOrAbove(xxh32(key, RING_SEED)), count = 0; count < n; i++) {
+  // One bit per node index modulo 32. A node whose bit is clear is new, which saves most scans.
+  let seen = 0;
+  for (let i = start, count = 0; count < n; i++) {
     if (i === table.count) i = 0;
     const index = table.owners[i]!;
-    let at = 0;
-    while (at < count && chosen[at] !== index) at++;
-    if (at < count) continue;
+    if (seen & (1 << index)) {
+      let at = 0;
+      while (at < count && chosen[at] !== index) at++;
+      if (at < count) continue;
+    }
+
+    seen |= 1 << index;
     chosen[count] = index;
     found[count++] = nodes[index]!;
   }
