@@ -138,6 +138,7 @@ test.each([
   ['haproxy', backend('balance uri', 'hash-type map-based'), ':3: "hash-type map-based" is not supported'],
   ['haproxy', backend('balance uri', 'hash-type consistent none'), '"hash-type consistent none" is not supported'],
   ['haproxy', backend('balance source', 'hash-type consistent'), ':2: "balance source"'],
+  ['haproxy', backend('balance hdr(host) use_domain_only', 'hash-type consistent'), 'only a part of each host name'],
   ['haproxy', backend('balance leastconn', 'hash-type consistent'), '"balance leastconn" does not hash keys'],
   ['haproxy', `defaults\n${backend('hash-type consistent')}`, 'has no balance setting'],
   ['haproxy', backend(...HASHED, 'default-server hash-key addr'), '"hash-key addr" is not supported'],
@@ -157,10 +158,31 @@ test.each([
   [pool('hashtag: "{}"'), '"hashtag" is not a setting'],
   [upstream('hash $uri consistent;', 'sticky cookie c;'), '"sticky cookie c" overrides the hash'],
   [backend(...HASHED, 'hash-balance-factor 150'), '"hash-balance-factor 150" makes HAProxy skip'],
-  [backend('balance uri depth 2', 'hash-type consistent'), 'hashes only a part of each key'],
   [backend('hash-type consistent'), 'assuming that a defaults section'],
 ])('a setting that affects only some requests causes a warning (%#)', async (text, warning) => {
   expect(await explain(text)).toMatchObject({ code: 0, err: expect.stringContaining(warning) });
+});
+
+test.each([
+  ['depth 1', '/ID/a/b?c', '/ID'],
+  ['depth 2', '/a/ID/b', '/a/ID'],
+  ['depth 3', '/ID/?a/b/c', '/ID/'],
+  ['whole depth 2', '/ID?a/b/c', '/ID?a/b'],
+  ['len 5', '/\u00e9IDabc', '/\u00e9ID'],
+  ['path-only len 3 depth 2', 'http://host/ID/a', '/ID'],
+])('balance uri %s hashes %s as %s', async (settings, uri, part) => {
+  const numbered = (text: string) => Array.from({ length: 30 }, (_, i) => text.replace('ID', `${10 + i}`));
+  const nodes = file('proxy.conf', backend(`balance uri ${settings}`, 'hash-type consistent'));
+  const { out, err } = await dsys(['ring', 'explain', ...numbered(uri), '--json', '--nodes', nodes]);
+
+  const ring = Ring.of(ABC, { dialect: haproxy({ ids: 'listed' }) });
+  const owners = out.match(/.+/g)!.map((line) => JSON.parse(line).owner);
+  expect([owners, err]).toEqual([numbered(part).map((key) => ring.owner(key)), '']);
+});
+
+test('--down is a usage error on the ring of twemproxy, which does not fail over', async () => {
+  expect(await explain(pool(), '--down', 'a')).toMatchObject({ code: 2, err: expect.stringContaining('--remove') });
+  expect(await explain(pool(), '--down', 'a', '--dialect', 'dsys')).toMatchObject({ code: 0 });
 });
 
 test('an option that contradicts the file takes precedence, and is reported', async () => {

@@ -324,13 +324,13 @@ describe('dsys bloom', () => {
     }
   });
 
-  test('warns when a stored filter is saturated, and hides new lines', async () => {
+  test('refuses a stored filter that is saturated, and would hide new lines', async () => {
     const filter = BloomFilter.forItems({ expected: 10, falsePositiveRate: 0.01 });
     filter.addMany(lines(0, 2000).split('\n'));
     const ended = await dsys(['bloom', 'filter', file('saturated.bloom', filter.toBytes()), '--absent'], {
       stdin: 'new\n',
     });
-    expect(ended).toMatchObject({ code: 0, out: '', err: expect.stringContaining('is overfull') });
+    expect(ended).toMatchObject({ code: 3, out: '', err: expect.stringContaining('is overfull') });
   });
 
   test('refuses a merge that overfills the filter, unless --rate allows it', async () => {

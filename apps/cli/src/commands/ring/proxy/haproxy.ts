@@ -21,7 +21,6 @@ const BALANCE_HINT = 'The supported algorithms are uri, url_param, hdr, hash, lo
 
 /** Settings with which a request may not reach the owner of its key, and their effects. */
 const CAVEATS: readonly (readonly [setting: RegExp, effect: string])[] = [
-  [/^balance .* (?:len|depth|use_domain_only)\b/, 'hashes only a part of each key; pass only that part'],
   [/^hash-balance-factor [1-9]|^hash-preserve-affinity max/, 'makes HAProxy skip an owner that is overloaded'],
   [/^(?:cookie|stick on|stick match|persist|use-server) /, 'overrides the hash for the requests that it matches'],
   [/^load-server-state-from-file (?!none)|^(?:default-)?server .* agent-check\b/, 'may change weights at run time'],
@@ -61,20 +60,26 @@ export function readHaproxy(listing: Listing, lines: readonly WrittenLine[], fai
   };
 }
 
-/** `balance uri` hashes the part before the question mark unless `whole` is set. `path-only` omits the authority. */
+/**
+ * `balance uri` hashes the part before the question mark unless `whole` is set. `path-only` omits the authority. `len`
+ * limits the bytes, and `depth` the slashes.
+ */
 function forUris(dialect: RingDialect, words: readonly string[]): RingDialect {
+  const limitOf = (name: string): number | undefined =>
+    words.includes(name) ? Number(words[words.indexOf(name) + 1]) || undefined : undefined;
+  const [maxBytes, maxSlashes] = [limitOf('len'), limitOf('depth')];
+
   const hashedPart = (uri: string): string => {
     const path = words.includes('path-only') ? uri.replace(/^[a-z][a-z\d+.-]*:\/\/[^/]*/i, '') : uri;
-    return words.includes('whole') ? path : path.split('?', 1)[0]!;
+    const part = (words.includes('whole') ? path : path.split('?', 1)[0]!).slice(0, maxBytes);
+    return maxSlashes === undefined ? part : part.split('/', maxSlashes + 1).join('/');
   };
 
   return {
     ...dialect,
     position(key) {
-      if (key instanceof Uint8Array) {
-        return dialect.position(Buffer.from(hashedPart(Buffer.from(key).toString('latin1')), 'latin1'));
-      }
-      return dialect.position(typeof key === 'string' ? hashedPart(key) : key);
+      if (typeof key !== 'string' && !(key instanceof Uint8Array)) return dialect.position(key);
+      return dialect.position(Buffer.from(hashedPart(Buffer.from(key).toString('latin1')), 'latin1'));
     },
   };
 }
@@ -90,6 +95,11 @@ function checkBalance(
     const hint = `${BALANCE_HINT} If a defaults section sets one, include that section.`;
     return notHashed(origin, 'has no balance setting, so HAProxy does not hash keys', hint);
   }
+  if (balance.words.includes('use_domain_only')) {
+    const hint = 'Remove use_domain_only from a copy of the configuration, and pass only that part of each key.';
+    return notReproduced(balance, 'hashes only a part of each host name', hint);
+  }
+
   const [, algorithm = ''] = balance.words;
   if (/^(?:uri|url_param|hdr\(.*\)|hash|log-hash|rdp-cookie(?:\(.*\))?)$/.test(algorithm)) return undefined;
   // `get_server_sh` in `src/backend.c` bypasses the hash function.

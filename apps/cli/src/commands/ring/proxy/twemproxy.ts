@@ -68,8 +68,10 @@ export function readTwemproxy(listing: Listing, lines: readonly WrittenLine[], f
       unsupported,
     caveats,
     // `ketama_update` in `src/hashkit/nc_ketama.c` leaves out ejected servers, and only with `auto_eject_hosts`.
-    failoverCaveat:
-      'twemproxy fails requests for a server that is down, or rebuilds its ring if auto_eject_hosts is true; dsys ring plan --remove shows that ring',
+    noFailover: {
+      message: 'twemproxy fails requests for a server that is down, or rebuilds its ring if auto_eject_hosts is true',
+      hint: 'To see the rebuilt ring, run dsys ring plan with --remove.',
+    },
     dialect(_nodes, [givenHash, givenTag]) {
       const dialect = dialectWith(givenHash ?? hash?.value, givenTag?.replace(/^tag=/, '') ?? tag?.value);
       const configured = dialectWith(hash?.value, tag?.value).name;

@@ -11,8 +11,8 @@ export interface ProxyConfig {
   readonly unsupported: Unsupported | undefined;
   /** Warnings about settings with which the proxy may not use a key's owner, each with its location. */
   readonly caveats: readonly string[];
-  /** A warning for `--down`, if the proxy does not send the keys of a failed server to the next servers on the ring. */
-  readonly failoverCaveat?: string;
+  /** The error for `--down`, if the proxy does not send the keys of a failed server to the next servers on the ring. */
+  readonly noFailover?: { readonly message: string; readonly hint: string };
   /** Builds the dialect. `options` are those of `--dialect`, and take precedence over the configuration. */
   dialect(nodes: readonly ListedNode[], options: readonly string[]): ConfiguredDialect;
 }
