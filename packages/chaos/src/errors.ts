@@ -58,8 +58,8 @@ export function messageOf(error: unknown): string {
   return (cause?.message ? `${String(message)}: ${cause.message}` : String(message)).slice(0, 500);
 }
 
-/** Describes a failed assertion, with the first place in its stack that is not in a library. */
-export function describeAssertion(error: Error): string {
+/** Returns the message of an error, with the first place in its stack that is not in a library. */
+export function messageWithPlace(error: Error): string {
   const frames = error.stack?.match(/(?<=^\s+)at .*:\d+.*/gm) ?? [];
   const place = frames.find((frame) => !/node_modules|\bnode:/.test(frame));
   return place === undefined ? messageOf(error) : `${messageOf(error)} (${place})`;

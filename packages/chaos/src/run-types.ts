@@ -144,7 +144,7 @@ export interface ExperimentOptions<Id extends string = string> extends RunOption
   readonly experiment: Id;
   /**
    * Sends one request to an instance. It fails if it throws, times out, or returns a `Response` that is not `ok`. After a
-   * failed assertion, the verdict cannot be `ok`, whatever the budget.
+   * failed assertion or a programming error, the verdict cannot be `ok`, whatever the budget.
    */
   readonly request: (id: Id, context: { readonly signal: AbortSignal }) => unknown;
   /** Injects a fault through the cluster, and returns. The fault lasts until the experiment ends. */
@@ -198,7 +198,10 @@ export interface InstanceStats {
  * @category Experiments
  */
 export interface ExperimentResult {
-  /** `aborted` if the budget was exceeded. Otherwise `unknown` if the run proves too little or an assertion failed, and `ok` if not. */
+  /**
+   * `aborted` if the budget was exceeded. Otherwise `unknown` if the run proves too little, or if a request had a failed
+   * assertion or a programming error, and `ok` if not.
+   */
   readonly verdict: 'ok' | 'aborted' | 'unknown';
   /** The verdict and the comparison as text, for the message of an assertion. */
   readonly summary: string;

@@ -58,6 +58,13 @@ test.each(['a', 'b'])(
   },
 );
 
+test('one programming error in a request is not ok, although the budget allows an error', async () => {
+  let requests = 0;
+  const { verdict, summary } = await run({ request: () => (++requests === 5 ? undefined : {}).value });
+  expect(verdict).toBe('unknown');
+  expect(summary).toMatch(/has a bug: .*'value'.*experiment\.test\.ts/);
+});
+
 test('a fault that also breaks the control is unknown', async () => {
   expect((await run({ request: () => respond(!isFaulty()) })).summary).toMatch(/^unknown.*the control failed/s);
 });

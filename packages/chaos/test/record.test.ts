@@ -1,7 +1,7 @@
 /** The stores here are variables of the test, so that each verdict is certain. */
 import assert from 'node:assert';
 import { readFileSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   type Cluster,
   cluster,
@@ -414,15 +414,23 @@ test.each([
 });
 
 test.each([
-  ['a typo', new TypeError('wrong answer'), [[expect.stringMatching(/typo.*wrong answer.*record\.test\.ts/s)]]],
-  ["a server's AssertionError", new Error('500: AssertionError'), []],
-])('%s fails only its call', async (_what, error, printed) => {
-  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
+  ['a write', 'add', {}],
+  ['a read', 'read', {}],
+  ['a definite failure', 'read', { isDefiniteFailure: () => true }],
+] as const)('a programming error is an anomaly that names its place: %s', async (_what, where, options) => {
+  const readMissingReply = () => new Map().get('reply').value;
+  const { verdict, anomalies, summary } = await run(setThatFails(where, readMissingReply, 3), options);
+  expect([verdict, anomalies.map(({ name }) => name)]).toEqual(['illegal', ['programming-error']]);
+  expect(summary).toMatch(/'value'.*record\.test\.ts:\d+/);
+});
+
+test.each([
+  ["a client's TypeError", new TypeError('Network request failed')],
+  ["a server's AssertionError", new Error('500: AssertionError')],
+])('%s fails only its call', async (_what, error) => {
   const fail = () => {
     throw error;
   };
 
   expect(await run(setThatFails('add', fail))).toMatchObject({ verdict: 'ok', counts: { info: 1 } });
-  expect(write.mock.calls).toEqual(printed);
 });

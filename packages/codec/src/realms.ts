@@ -33,10 +33,6 @@ export const isFailedAssertion = (error: unknown): error is Error =>
   (/Assert\w*Error|JestExtendError|InvariantViolation/.test(`${error.constructor?.name} ${error.name}`) ||
     /^\S*expect\(.*Matcher error/s.test(error.message));
 
-/** @internal Returns whether an error looks like a typo. The `TypeError` of `fetch` has a cause. */
-export const isLikelyTypo = (error: unknown): error is Error =>
-  isError(error) && /^(?:Type|Reference)Error$/.test(error.name) && error.cause === undefined;
-
 /** @internal The built-in classes that hold plain data. */
 export type BuiltInClass = 'Object' | 'Array' | 'Map' | 'Set' | 'Date' | 'Uint8Array';
 

@@ -1,8 +1,8 @@
 /** Controlled experiments, after "ChAP: Chaos Automation Platform" (Netflix Technology Blog, 2017). */
-import { abortable, isFailedAssertion, type OptionNames, resolveOptions } from '@dsys/codec';
+import { abortable, isFailedAssertion, isProgrammingError, type OptionNames, resolveOptions } from '@dsys/codec';
 import { Budget } from '../budget.js';
 import type { Cluster } from '../cluster-types.js';
-import { describeAssertion, messageOf } from '../errors.js';
+import { messageOf, messageWithPlace } from '../errors.js';
 import { percentiles, type Sample } from '../report/summary.js';
 import type { ExperimentOptions, ExperimentResult, InstanceStats } from '../run-types.js';
 import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from '../validation.js';
@@ -72,13 +72,14 @@ export async function experiment<Id extends string>(
   const budget = new Budget(limit, maxSlowdownMs);
   const control: Instance<Id> = { id: options.control, name: `Control (${options.control})`, samples: [] };
   const treated: Instance<Id> = { id: options.experiment, name: `Experiment (${options.experiment})`, samples: [] };
-  let failedAssertion: string | undefined;
+  let problem: string | undefined;
 
   async function send(id: Id): Promise<void> {
     try {
       await withTimeout(async (signal) => requireSuccess(await request(id, { signal })), run.timeoutMs, run.signal);
     } catch (error) {
-      if (isFailedAssertion(error)) failedAssertion ??= `a request to ${id}: ${describeAssertion(error)}`;
+      if (isFailedAssertion(error)) problem ??= `An assertion failed in a request to ${id}: ${messageWithPlace(error)}`;
+      if (isProgrammingError(error)) problem ??= `A request to ${id} has a bug: ${messageWithPlace(error)}`;
       throw error;
     }
   }
@@ -105,9 +106,7 @@ export async function experiment<Id extends string>(
 
   const startedAt = performance.now();
   await run.execute(() => budget.status(), runPhases);
-  if (failedAssertion !== undefined) {
-    run.problems.push(`An assertion failed in ${failedAssertion}. If the budget covers that, throw an ordinary Error.`);
-  }
+  if (problem !== undefined) run.problems.push(`${problem}. If the budget covers that, throw an ordinary Error.`);
   return resultOf(run, budget, [control, treated], startedAt);
 }
 

@@ -3,16 +3,16 @@
  *
  * A slow machine cannot cause a false anomaly. An invocation is recorded before its call and a completion after it, so
  * delays only widen an operation's interval. An error or a timeout is recorded as `info`, which permits either outcome,
- * unless the user declares the error definite. A failed assertion in a call is also an anomaly.
+ * unless the user declares the error definite. A failed assertion or a programming error in a call is also an anomaly.
  */
-import { isFailedAssertion, isLikelyTypo } from '@dsys/codec';
+import { isFailedAssertion, isProgrammingError } from '@dsys/codec';
 import { below, type Random } from '@dsys/codec/random';
-import { describeAssertion, messageOf, printable } from '../errors.js';
+import { messageOf, messageWithPlace } from '../errors.js';
 import type { Sample } from '../report/summary.js';
 import { CorruptValue, timeOf } from '../workloads/results.js';
 import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.js';
 import type { Run } from './run.js';
-import { printProgress, sleep, withTimeout } from './waiting.js';
+import { sleep, withTimeout } from './waiting.js';
 
 interface Completion {
   readonly type: Sample['outcome'];
@@ -22,6 +22,8 @@ interface Completion {
 
 const CORRUPT_VALUE = 'a read returned a value that no client wrote; if that is an error response, make the read throw';
 const FAILED_ASSERTION = 'an assertion failed in a call; if a fault may cause that, throw an ordinary Error instead';
+const PROGRAMMING_ERROR =
+  'a call has a bug, or got a malformed reply; if a fault may cause that reply, check for it and throw an ordinary Error';
 
 export class Recorder {
   readonly history: RecordedEvent[] = [];
@@ -34,7 +36,8 @@ export class Recorder {
   private readonly corruptReads = new Map<number, string>();
   /** The failed assertions, by the index of their call's invocation. */
   private readonly failedAssertions = new Map<number, string>();
-  private hasWarned = false;
+  /** The programming errors, by the index of their call's invocation. */
+  private readonly programmingErrors = new Map<number, string>();
   private readonly run: Run;
   private readonly isDefiniteFailure: (error: Error) => boolean;
 
@@ -79,6 +82,7 @@ export class Recorder {
     return [
       ...this.anomalyOf('corrupt-value', CORRUPT_VALUE, this.corruptReads),
       ...this.anomalyOf('failed-assertion', FAILED_ASSERTION, this.failedAssertions),
+      ...this.anomalyOf('programming-error', PROGRAMMING_ERROR, this.programmingErrors),
     ];
   }
 
@@ -105,13 +109,9 @@ export class Recorder {
     } catch (error) {
       this.run.signal.throwIfAborted();
       const isCorrupt = error instanceof CorruptValue;
-      if (!isCorrupt && isLikelyTypo(error) && !this.hasWarned) {
-        this.hasWarned = true;
-        printProgress(printable(`an error fails only its call, but this one may be a typo:\n${error.stack}`));
-      }
-
       if (isCorrupt && this.hasReadInitialState) this.corruptReads.set(index, messageOf(error));
-      if (isFailedAssertion(error)) this.failedAssertions.set(index, describeAssertion(error));
+      if (isFailedAssertion(error)) this.failedAssertions.set(index, messageWithPlace(error));
+      if (isProgrammingError(error)) this.programmingErrors.set(index, messageWithPlace(error));
 
       const isDefinite = !isCorrupt && !callSignal?.aborted && this.isDefiniteFailure(Object(error));
       return { type: isDefinite ? 'fail' : 'info', error: messageOf(error) };

@@ -5,7 +5,7 @@
 import { wrongType } from '@dsys/codec';
 import type { Violation } from '@dsys/core';
 
-/** The invariant name under which an uncaught error in a node, or a failed assertion in a call, is reported. */
+/** The invariant name under which an uncaught error in a node, or a failed assertion or a bug in a call, is reported. */
 export const NO_UNCAUGHT_ERROR = 'no node fails of itself';
 
 /** The invariant name under which `checkAfterRecovery` failures are reported. */

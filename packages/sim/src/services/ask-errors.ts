@@ -1,18 +1,11 @@
-/**
- * A rejection of `workload.ask` counts as `info`, unless it is a failed assertion. The history does not store errors, so
- * these warnings show the ones that may be mistakes.
- */
+/** The history records a rejection of `workload.ask` as `info`, without its error. This warning shows the error. */
 import { warn } from '../warn.js';
 
-const PROBLEMS = {
-  typo: "a rejection counts as 'info', but this one may be a typo:",
-  noSuccess: "no operation of a run succeeded. A rejection counts as 'info', and this was the first:",
-};
-const warned = { typo: new WeakSet<object>(), noSuccess: new WeakSet<object>() };
+const warned = new WeakSet<object>();
 
-/** Prints the error, if there is one. Each problem is reported once per workload. */
-export function warnOfAskError(problem: keyof typeof PROBLEMS, workload: object | undefined, error: unknown): void {
-  if (workload === undefined || error === undefined || warned[problem].has(workload)) return;
-  warned[problem].add(workload);
-  warn(`workload.ask: ${PROBLEMS[problem]}`, error);
+/** Prints the first error of a run in which no operation succeeded, once per workload. */
+export function warnOfAskError(workload: object | undefined, error: unknown): void {
+  if (workload === undefined || error === undefined || warned.has(workload)) return;
+  warned.add(workload);
+  warn("workload.ask: no operation of a run succeeded. A rejection counts as 'info', and this was the first:", error);
 }

@@ -115,8 +115,8 @@ export interface ServiceWorkload<S, Op> {
   /** Returns the operation's representation in the history. */
   describe(op: Op): { readonly f: string; readonly key?: string; readonly value?: unknown };
   /**
-   * Executes the operation on one node's service. A failed assertion, such as one of `expect`, fails the run. Any other
-   * rejection is recorded as `info`.
+   * Executes the operation on one node's service. A failed assertion, such as one of `expect`, fails the run. So does a
+   * programming error, such as reading a property of `undefined`. Any other rejection is recorded as `info`.
    */
   ask(service: S, op: Op): ServiceOutcome | Promise<ServiceOutcome>;
 }
