@@ -15,7 +15,15 @@ const TEMPLATE = /([\w$]+|[)\]])?\s*`[^`]*`/g;
 const KEYWORD = /^(?:if|else|for|while|switch|case|catch|return|throw|typeof|void|of|in|function)$/;
 const BUILT_IN_FUNCTION =
   /^(?:Boolean|Number|String|BigInt|parse(?:Int|Float)|is(?:NaN|Finite)|Array|Map|Set|Date|RegExp|(?:Type|Range)?Error|(?:Math|Number|Date|Array|JSON)\.\w+|(?:Object|Map)\.(?:keys|values|entries|fromEntries|hasOwn|is|groupBy))$/;
-const BUILT_IN_TYPES = [Array, Map, Set, String, Number, Date, RegExp];
+const BUILT_IN_PROTOTYPES: readonly object[] = [
+  Array.prototype,
+  Map.prototype,
+  Set.prototype,
+  String.prototype,
+  Number.prototype,
+  Date.prototype,
+  RegExp.prototype,
+];
 
 const HAS_FIRST_CALLBACK =
   /\.(?:forEach|map|flatMap|filter|find\w*|some|every|reduce\w*|sort|toSorted|getOrInsertComputed)$/;
@@ -50,5 +58,5 @@ function isBuiltInMethod(callee: string, ownNames: readonly string[]): boolean {
   const [receiver, ...path] = callee.split('.');
   const method = path.at(-1);
   if (method === undefined || (receiver !== '' && !ownNames.includes(receiver!))) return false;
-  return BUILT_IN_TYPES.some(({ prototype }) => Object.hasOwn(prototype, method));
+  return BUILT_IN_PROTOTYPES.some((prototype) => Object.hasOwn(prototype, method));
 }
