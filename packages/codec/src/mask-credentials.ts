@@ -2,7 +2,7 @@
  * Masks the credentials in addresses, for everything that is logged or reported:
  *
  *     redis://app:password@cache:6379/0?password=x#token=y   becomes   redis://***@cache:6379/0?***
- *     wss://hub/rooms/v2/7Hq3xTOKEN/events                      becomes   wss://hub/rooms/v2/***
+ *     wss://hub/rooms/v2/7Hq3xTOKEN/events                   becomes   wss://hub/rooms/v2/***
  *
  * `URL` cannot do this, because the address that causes an error is often malformed, or has no scheme. Every pattern runs
  * in linear time, because an error's text can be long.
@@ -21,7 +21,7 @@ const HOST_AND_PATH = /(?<!file|unix)(:\/\/[^\s"?#/]+)(\/[^\s"?#,;]*[\w=*/])/g;
 /** A path from its first segment that is not a short lowercase name, such as `rooms`, `v2` or `0`, and so may be a token. */
 const PRIVATE_SEGMENTS = /\/(?![a-z@._-]{0,15}\d{0,3}(?:\/|$)).*/;
 /** A word such as `twemproxy(md5,tag={})`, which only resembles a connection string. */
-const DIALECT_NAME = /^(?:twemproxy|haproxy)\((?:\w+,)+(?:tag=..|ids=[0-9a-f]+)\)\W*$/;
+const DIALECT_NAME = /^(?:twem|ha)proxy\(/;
 /** A URL up to a colon that no port follows. Its password may continue after a space. */
 const UNFINISHED_PASSWORD = /^[^:/?#@[]*:(?!\d*(?:[/?#]|\W*$))[^@]*$/;
 

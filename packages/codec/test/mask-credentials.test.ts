@@ -48,7 +48,7 @@ test.each([
   'redis://cache:6379/15',
   'https://hub/api/v1/shard-12/',
   'unix://run/Cache.sock',
-  'file:///C:/Users/Ada/Ring.json',
+  'file:///C:/Data/Ring.json',
   'file://server/Share/Ring.json',
   '/var/lib/Data-2024/N1',
   'n1@host:7000',
