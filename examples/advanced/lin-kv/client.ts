@@ -8,6 +8,7 @@
  *     await kv.get('colour');                                            // → { outcome: 'found', value: <blue> }
  *     kv.close();
  */
+import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientSession, decodeResult as decodeSessionResult, encodeCommand } from '@dsys/raft';
 import { Connection, type Reply } from './connection.js';
@@ -124,7 +125,9 @@ export class Client {
       if (answer === 'applied') {
         const result = decodeSessionResult(bytes);
         if (result.outcome === 'applied') return decodeResult(result.result);
-        if (result.outcome === 'session-expired') return mayHaveHappened ? 'unknown' : 'session-expired';
+        // This client has not acknowledged the command, so `acknowledged` means that another one has taken the session.
+        const isLost = result.outcome === 'session-expired' || result.outcome === 'acknowledged';
+        if (isLost) return mayHaveHappened ? 'unknown' : 'session-expired';
       } else if (answer === 'unknown') mayHaveHappened = true;
       else if (answer === 'refused') throw new Error(`refused: ${new TextDecoder().decode(bytes)}`);
     } while (await this.maybeAgain(until));
@@ -149,8 +152,9 @@ export class Client {
       const result = decodeSessionResult(bytes);
       if (result.outcome !== 'opened')
         throw new Error(`a session was to be opened, and the answer was ${result.outcome}`);
-      this.lastSequence = 0;
-      return new ClientSession(result.session);
+      // A restored log reuses session IDs. Two clients that both counted from 1 would get each other's results.
+      this.lastSequence = randomInt(2 ** 47);
+      return new ClientSession(result.session, { firstSequence: this.lastSequence + 1 });
     } while (await this.maybeAgain(until));
     return null;
   }

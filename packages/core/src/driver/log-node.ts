@@ -12,6 +12,7 @@ import { hasSessions } from '../sessions/with-sessions.js';
 import { CALL_OPTION_NAMES } from './configuration/option-names.js';
 import { PARTS_NAMES, ProtocolNode, type ProtocolNodeParts } from './node.js';
 import type { Busy, CallOptions } from './requests/admission.js';
+import { randomFirstSequence } from './requests/first-sequence.js';
 import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './snapshots/rescue-backup.js';
 import type { DriverEvents } from './telemetry/events.js';
 
@@ -187,7 +188,8 @@ export class LogNode<
   }
 
   /**
-   * Opens a session for one client by committing a log entry.
+   * Opens a session for one client by committing a log entry. Its sequence numbers start at a random value, so that it
+   * never gets the results of another client to which a restored log has given the same ID.
    *
    * @throws TypeError if the state machine is not wrapped in `withSessions`.
    */
@@ -197,7 +199,8 @@ export class LogNode<
     const answer = await this.driver.propose(encodeCommand({ type: 'open' }), options);
     if (answer.outcome !== 'applied') return answer as OpenResult<Refusal>;
     const { result } = answer as Applied;
-    return { outcome: 'opened', session: new ClientSession(openedSession(result), { firstSequence: 1 }) };
+    const session = new ClientSession(openedSession(result), { firstSequence: randomFirstSequence() });
+    return { outcome: 'opened', session };
   }
 
   /** Takes a snapshot, if anything was applied since the last. */

@@ -12,7 +12,7 @@ import {
 import { ClientSession, withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type KeeperTypes, keeper } from './keeper.js';
 import { bytes } from './puppet.js';
 
@@ -101,10 +101,34 @@ test('a session that another client also uses is expired, and a finished command
   expect(await propose(first, session)).toBe('acknowledged');
   const resumed = new ClientSession(session.session);
   expect(await propose(resumed.command(bytes('a')), resumed)).toBe('acknowledged');
-  const other = new ClientSession(session.session, { firstSequence: 1000 });
+  const other = new ClientSession(session.session, { firstSequence: session.firstUnanswered + 1000 });
   expect(await propose(other.command(bytes('c')), other)).toBe('applied');
   expect(await propose(session.command(bytes('d')), session)).toBe('session-expired');
   await node.close();
+});
+
+test.each([
+  ['lower', [0.25, 0.5], { outcome: 'session-expired' }],
+  ['higher', [0.5, 0.25], { outcome: 'applied', answer: bytes('3') }],
+])("a session with %s numbers that outlives its log never gets another client's result", async (_, draws, result) => {
+  const random = vi.spyOn(Math, 'random');
+  onTestFinished(() => random.mockRestore());
+  async function openOnNewLog(draw: number) {
+    const timed = withSessions(stateMachine);
+    const apply = (entries) => timed.apply(entries.map((entry) => ({ ...entry, timeMs: 0 })));
+    const { node, clock } = await begin('bootstrap', new MemoryDisk(), { stateMachine: { ...timed, apply } });
+    onTestFinished(() => node.close());
+    const settled = (asked) => clock.settle().then(() => asked);
+    random.mockReturnValue(draw);
+    const { session } = await settled(node.openSession());
+    return { session, propose: (by) => settled(node.propose(by.command(bytes('a')).bytes, { session: by })) };
+  }
+
+  const old = await openOnNewLog(draws[0]);
+  const { session, propose } = await openOnNewLog(draws[1]);
+  expect(session.session).toBe(old.session.session);
+  expect(await propose(session)).toMatchObject({ outcome: 'applied', answer: bytes('2') });
+  expect(await propose(old.session)).toMatchObject(result);
 });
 
 test.each([0, 1.5, 2 ** 52 + 1, '7'])('a session rejects %s as its first sequence number', (firstSequence) => {
