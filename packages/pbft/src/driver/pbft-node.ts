@@ -369,6 +369,15 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   }
 
   /**
+   * The slot of the stable checkpoint whose snapshot is on this node's disk, or 0. A restart restores it first.
+   *
+   * @internal
+   */
+  get snapshotSlot(): number {
+    return this.core.state.baseSnapshot?.stable.sequence ?? 0;
+  }
+
+  /**
    * Whether a client's command has been executed, in this process or before its snapshot.
    *
    * @internal

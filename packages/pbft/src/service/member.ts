@@ -33,7 +33,7 @@ import { PbftNode, type PbftNodeOptions } from '../driver/pbft-node.js';
 import type { SigningKey } from '../keys/index.js';
 import { isMember } from '../reconfiguration/epoch-change.js';
 import type { Transition } from '../reconfiguration/types.js';
-import { AddedFields } from './added-fields.js';
+import { AddedFields, type PathsFile } from './added-fields.js';
 import { observeCatchUp } from './catch-up.js';
 import { type ConsentExchange, FormatUpgrader } from './format-upgrader.js';
 import type { MemberSettings } from './options.js';
@@ -58,6 +58,8 @@ export interface MemberEnvironment {
   readonly storage: Storage;
   /** Without it, replays are not verified: a test cluster restarts a member with other code to make it lie. */
   readonly checksumFile?: ChecksumFile;
+  /** Without it, a field that was added to `state` only causes a warning. */
+  readonly pathsFile?: PathsFile;
   /** Names a call in which the starts of this member end. `release` closes it. */
   readonly poison?: PoisonDetector | undefined;
   readonly transport: Transport;
@@ -98,12 +100,13 @@ export async function startMember(settings: MemberSettings, environment: MemberE
   });
 
   const verifier = file && new ReplayVerifier(executor, { id, file, clock, log });
-  const addedFields = new AddedFields(executor.runner, id, log, file?.dir);
+  const addedFields = new AddedFields(executor.runner, id, log, environment.pathsFile);
   const executing = verifier?.machine ?? stateMachineOf(executor, new CallSlicer(clock));
   const machine = observeCatchUp(executing, () => environment.poison?.finish());
   const stateMachine = addedFields.observe(machine);
   const node = await startNode(environment, { ...nodeOptions, log, metrics, stateMachine });
-  await verifier?.start(node, environment.signal);
+  const hasSnapshot = node.snapshotSlot > 0;
+  await verifier?.start(node, environment.signal, () => hasSnapshot && !addedFields.isChecked);
 
   const upgrader = new FormatUpgrader({ node, key, consents, clock, log, maxVersion: settings.maxFormatVersion });
   const stopServing = serveClients(node, environment.clientTransport, { beforeCall: () => upgrader.beforeCall() });
@@ -149,6 +152,7 @@ export async function startMember(settings: MemberSettings, environment: MemberE
   observeMember(member, metrics, log);
   credentials.start(metrics);
   upgrader.start();
+  await addedFields.accept();
   return member;
 }
 

@@ -66,14 +66,17 @@ export class ReplayVerifier {
     });
   }
 
-  /** Waits until the node has replayed its own log, and starts recording. If it rejects, the node is closed. */
-  async start(node: PbftNode, signal: AbortSignal | undefined): Promise<void> {
+  /**
+   * Waits until the node has loaded its checkpoint and replayed its own log, and starts recording. If it rejects, the node
+   * is closed.
+   */
+  async start(node: PbftNode, signal: AbortSignal | undefined, isRestoring: () => boolean): Promise<void> {
     let failure = null as Error | null;
     node.on('failed', (error) => (failure = error));
 
-    // The node reports its lag only after its first turn.
+    // The node reports its lag only after its first turn, and that does not include a checkpoint.
     if (this.checksums.length > 0) await new Promise<void>((resolve) => this.context.clock.nextTurn(resolve));
-    while (failure === null && !signal?.aborted && node.status().lag.entries > 0) await this.pause();
+    while (failure === null && !signal?.aborted && (isRestoring() || node.status().lag.entries > 0)) await this.pause();
     if (failure !== null || signal?.aborted) {
       await node.close().catch(() => undefined);
       await this.close(failure);

@@ -22,7 +22,7 @@ function disk() {
     const executor = new Executor({ handlers, accept: () => true, clusterName: 'test' });
     const file = { path: 'file', saved, write };
     const verifier = new ReplayVerifier(executor, { id: 'n1', file, clock, log: () => undefined });
-    await Promise.all([verifier.start(IDLE_NODE as never, undefined), clock.settle()]);
+    await Promise.all([verifier.start(IDLE_NODE as never, undefined, () => false), clock.settle()]);
     const bytes = encodeOperation('commands', 'add', []);
     /** Also lets the background checksum run. */
     async function apply(...indexes: number[]) {

@@ -58,6 +58,34 @@ describeWith([OPENSSL], 'a restart of all members', () => {
     expect(await db.call.add()).toBe(12);
   });
 
+  test('with a new field in state is refused until a checkpoint has that field', async () => {
+    const { members, db, startAll, startOne } = await afterTwoCalls();
+    const checkpointAndClose = async (running: PbftMember[]) => {
+      const { executed } = running[0]!.node.status();
+      await running[0]!.node.backup();
+      await expect.poll(() => running.every(({ node }) => node.status().stable >= executed), EVENTUALLY).toBe(true);
+      await closeAll(running);
+    };
+    await checkpointAndClose(members);
+
+    const withField = { state: { count: 0, next: 1 }, commands: { add: (state: { next: number }) => state.next++ } };
+    const message = expect.stringContaining('`state.next ??= 1;`');
+    for (let start = 0; start < 2; start++) {
+      await expect(startOne(withField)).rejects.toMatchObject({
+        name: 'StartupFailed',
+        code: 'field-missing',
+        message,
+      });
+    }
+
+    const adding = await startAll({ commands: { add: (state: { next?: number }) => (state.next ??= 1) } });
+    await db.call.add();
+    await expect.poll(() => new Set(adding.map(({ node }) => node.status().executed)).size, EVENTUALLY).toBe(1);
+    await checkpointAndClose(adding);
+    await startAll(withField);
+    expect(await db.call.add()).toBe(1);
+  });
+
   test('repairs a command that made the state unserializable before transactions', async () => {
     const add = (state: { count: number }) => Object.assign(state, ++state.count === 2 && { add }).count;
     const { members, db, startAll } = await afterTwoCalls({ commands: { add }, maxFormatVersion: 4 });

@@ -16,7 +16,7 @@ import { listPaths, statementsFor } from './path-text.js';
 import { type MissingPath, missingIn, pathsOf, type StatePath, undefinedInTexts } from './state-paths.js';
 import { manifestFor } from './versions.js';
 
-/** The code of the refusal and of its log line. PBFT, which cannot refuse, reports it in `health()`. */
+/** The code of the refusal and of its log line. PBFT also reports it in `health()`. */
 export const FIELD_MISSING = 'field-missing';
 
 /**

@@ -29,6 +29,7 @@ import { consentExchangeOf } from './consent-exchange.js';
 import { Directory, readClusterFile } from './directory.js';
 import { historyReply } from './history-exchange.js';
 import { identifyMember } from './identity.js';
+import { openPathsFile } from './paths-file.js';
 import { peerUpdater } from './peers.js';
 
 /** Options of {@link replicate}, in addition to the service's definition. */
@@ -131,6 +132,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
       initialFormatVersion: FIRST_SERVICE_VERSION,
       key: directory.key,
       checksumFile: await openChecksumFile(directory, log, storage),
+      pathsFile: await openPathsFile(directory.path),
       isKeyUsed: await directory.isKeyUsed(),
       markKeyUsed: () => directory.markKeyUsed(),
       credentials: directory.monitor({ owner: id, role: 'member', log }, (pair) => port.setCredentials(pair as never)),
