@@ -170,7 +170,7 @@ class Loads<N extends RingNode> extends Printable implements BoundedLoads<N> {
 
     const { nodes } = this.#ring.roster;
     const skipped = options?.skip ? this.#skipped(options.skip) : undefined;
-    const totals = skipped && totalsOf(this.#places.filter((_, index) => !skipped[index]));
+    const totals = skipped && totalsOf(this.#places, skipped);
     if (totals?.weight === 0) throw new RingError('no-node-up', 'every node is down or skipped');
 
     const walk = this.#ring.walk(key);
@@ -275,10 +275,11 @@ class Loads<N extends RingNode> extends Printable implements BoundedLoads<N> {
 }
 
 /** Sums the weights and loads of the nodes that are up and reachable. */
-function totalsOf(places: readonly Place[]): { weight: number; inFlight: number } {
+function totalsOf(places: readonly Place[], skipped?: readonly boolean[]): { weight: number; inFlight: number } {
   const totals = { weight: 0, inFlight: 0 };
-  for (const { up, reachable, weight, load } of places) {
-    if (!up || !reachable) continue;
+  for (let i = 0; i < places.length; i++) {
+    const { up, reachable, weight, load } = places[i]!;
+    if (!up || !reachable || skipped?.[i]) continue;
     totals.weight += weight;
     totals.inFlight += load;
   }
