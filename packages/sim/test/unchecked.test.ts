@@ -64,6 +64,15 @@ describe.each([
     expect(simMatchers.toPassSimulation(await runSeed(system, { ...ONE, recordHistory: false })).pass).toBe(true);
   });
 
+  test('fails as a single result if none of its few calls succeeded', async () => {
+    const result = await runSeed(checked, ONE);
+    const history = result.history
+      .slice(0, 10)
+      .map((event) => (event.type === 'invoke' ? event : { ...event, type: 'info' }));
+    const { pass, message } = simMatchers.toPassSimulation({ ...result, history });
+    expect([pass, message()]).toEqual([false, expect.stringContaining('no call succeeded')]);
+  });
+
   test.each([
     [1, 'nothing-proven', 'Inconclusive: the batch was aborted after 1 of 2 seeds.'],
     [2, 'held', 'violations    none'],

@@ -106,7 +106,9 @@ function problemOf(result: SimulationResult): string | null {
   const uncheckedCalls = new UncheckedCalls();
   uncheckedCalls.add(result);
   const problem = uncheckedCalls.problem();
-  return problem === null ? null : `In seed ${seed}, ${problem}.`;
+  if (problem !== null) return `In seed ${seed}, ${problem}.`;
+  if (uncheckedCalls.isEveryCall) return `In seed ${seed}, no call succeeded, so no answer was checked.`;
+  return null;
 }
 
 const isBatch = (value: unknown): value is SeedsResult =>
