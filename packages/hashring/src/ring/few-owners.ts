@@ -53,18 +53,12 @@ function upToThree<N>({ owners, count }: PointTable, nodes: readonly N[], start:
 
 function upToEight<N>(table: PointTable, nodes: readonly N[], start: number, n: number): N[] {
   const found = new Array<N>(n);
-  // One bit per node index modulo 32. A node whose bit is clear is new, which saves most scans.
-  let seen = 0;
   for (let i = start, count = 0; count < n; i++) {
     if (i === table.count) i = 0;
     const index = table.owners[i]!;
-    if (seen & (1 << index)) {
-      let at = 0;
-      while (at < count && chosen[at] !== index) at++;
-      if (at < count) continue;
-    }
-
-    seen |= 1 << index;
+    let at = 0;
+    while (at < count && chosen[at] !== index) at++;
+    if (at < count) continue;
     chosen[count] = index;
     found[count++] = nodes[index]!;
   }
