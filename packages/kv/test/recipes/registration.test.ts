@@ -1,5 +1,7 @@
 /** Registrations whose value changes during faults, on virtual time. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { Compacted } from '../../src/errors.js';
+import { testKvCluster } from '../../src/testing/index.js';
 import { track, virtualCluster } from '../virtual-cluster.js';
 import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.js';
 
@@ -96,11 +98,11 @@ test('the removal of a detached entry is repeated after a failure, and spares a 
   const isRemoval = (request) => request.success?.[0]?.type === 'delete';
 
   const detached = await finish(kv.register('s', 'a', '', QUIET));
-  inject(isRemoval, failBefore(UNKNOWN));
+  for (let i = 0; i < 2; i++) inject(isRemoval, failBefore(UNKNOWN));
   await finish(store.put('s/a', 'draining').then(detached.close));
 
   const followed = await finish(kv.register('s', 'b', '', QUIET));
-  await elapse(100);
+  await elapse(500);
   inject(isRemoval, (send) => store.put('s/b', 'offline').then(send));
   await finish(followed.close());
   expect((await finish(store.list({ prefix: 's/' }))).entries).toMatchObject([{ key: 's/b' }]);
@@ -118,4 +120,51 @@ test('a record that is written while a registration takes over an entry is not o
   });
   await expect(finish(kv.register('s', 'a', 'serving', QUIET))).rejects.toThrow('permanent record');
   expect(await finish(store.getText('s/a'))).toBe('record');
+});
+
+test('a key that has had a lease is taken over, even if its first version had none', async () => {
+  const { store, finish } = await virtualInstances();
+  for (const options of [{}, { ttlSeconds: 60 }, {}]) await finish(store.put('s/a', 'crashed', options));
+  await finish(store.register('s', 'a', 'serving', QUIET));
+  expect(await finish(store.getText('s/a'))).toBe('serving');
+});
+
+test.each(['another/key', 's/a'])(
+  'if a restored store has %s at the revision of the entry, the instance is listed within a TTL, with its own value',
+  async (key) => {
+    const { store, clock, instance, finish, elapse } = await virtualInstances();
+    const cluster = await finish(testKvCluster({ clock, members: ['n1'] }));
+    onTestFinished(() => finish(cluster.close()));
+    const restored = cluster.member('n1');
+    await finish(restored.put(key, 'from the backup'));
+
+    let { backend } = store;
+    const methods = ['execute', 'watch', 'grantLease', 'renewLease', 'revokeLease'];
+    const { kv } = instance(
+      'a',
+      Object.fromEntries(methods.map((name) => [name, (...args) => backend[name](...args)])),
+    );
+    const registration = await finish(kv.register('s', 'a', 'serving', QUIET));
+    expect((await finish(store.get('s/a')))!.modRevision).toBe((await finish(restored.get(key)))!.modRevision);
+
+    backend = restored.backend;
+    await elapse(1_900);
+    expect(await finish(restored.getText('s/a'))).toBe('serving');
+    await finish(registration.close());
+  },
+);
+
+test('a compaction at an unknown revision ends the search for missed values without an error', async () => {
+  const { store, instance, finish, elapse } = await virtualInstances();
+  const { kv, inject } = instance('a', { watch: failBefore(new Compacted(0)) });
+  const errors: unknown[] = [];
+  await finish(kv.register('s', 'a', 'serving', { ...QUIET, onError: (error) => errors.push(error) }));
+  inject(
+    ({ revision }) => revision === 0,
+    (send) => store.put('s/a', 'draining').then(send),
+  );
+  await finish(store.delete('s/a'));
+  await elapse(1_000);
+  const entry = await finish(store.get('s/a'));
+  expect([entry?.text(), entry?.lease === 0n, errors]).toMatchObject(['draining', false, [{ name: 'LeaseEnded' }]]);
 });
