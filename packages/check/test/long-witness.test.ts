@@ -63,6 +63,12 @@ describe('the witness of a stale read', () => {
     expect(summaryOf(witness)).toEqual(['write 1', 'write 2', 'read 1']);
   });
 
+  test('is minimal however many writes follow it', () => {
+    const adds = (count: number) => times(count, (input) => ({ f: 'add', input }));
+    const history = sequentialHistory([...adds(6), { f: 'contains', input: 0, output: false }, ...adds(20_000)]);
+    expect(explained(history, set, 50_000)!.witness).toMatchObject({ refused: [{ id: 6 }], isMinimal: true });
+  });
+
   test('among 10,000 concurrent operations has at most ten, and takes few steps', { tags: 'extended' }, () => {
     let found = 0;
     for (let seed = FIRST_SEED; found < 5; seed++) {
