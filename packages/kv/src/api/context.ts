@@ -21,7 +21,7 @@ import type { Telemetry } from './telemetry.js';
 export type Stream = Pick<ChangeStream, 'next' | 'close'>;
 
 /** The part of a backend that a namespace uses. */
-export interface Backend extends Pick<KvBackend, 'renewLease' | 'leaseStatus'> {
+export interface Backend extends Pick<KvBackend, 'renewLease'> {
   readonly hasAtomicTtl: boolean;
   newLeaseId(): bigint | undefined;
   execute<R extends KvRequest>(request: R, options?: ExecuteOptions): Promise<ResponseTo<R>>;

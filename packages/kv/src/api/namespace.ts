@@ -463,7 +463,7 @@ export class KvNamespace {
    * older one of another process is listed again once the newer one has ended. A write that sets a lease or a TTL
    * counts as such a newer registration.
    * @param value - Data for the instance's clients, such as its address.
-   * @throws RangeError if the key holds a record: a value without a lease, or with a longer TTL than `ttlSeconds`.
+   * @throws RangeError if the key holds a permanent record, which has no lease.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;

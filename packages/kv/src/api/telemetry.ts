@@ -109,8 +109,6 @@ export function measured(backend: KvBackend, calls: shared.CallMetrics, clock: C
     grantLease: (ttlSeconds, id, options) =>
       calls.measure('grantLease', () => backend.grantLease(ttlSeconds, id, adapt(options))),
     renewLease: (id, options) => calls.measure('renewLease', () => backend.renewLease(id, adapt(options))),
-    leaseStatus: (id, withKeys, options) =>
-      calls.measure('leaseStatus', () => backend.leaseStatus(id, withKeys, adapt(options))),
     revokeLease: (id, options) => calls.measure('revokeLease', () => backend.revokeLease(id, adapt(options))),
   };
 }

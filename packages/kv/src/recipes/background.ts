@@ -8,8 +8,8 @@ import type { Context } from '../api/context.js';
 /** Options of a recipe that runs in the background until it is closed. */
 export interface BackgroundOptions {
   /**
-   * Receives errors, such as outages, lost leases and failed jobs. The recipe continues, unless the store has closed
-   * or a new job's name is refused. If the store has a `log`, the errors also go there.
+   * Receives errors, such as outages, lost leases and failed jobs. The recipe continues unless the store has closed.
+   * If the store has a `log`, the errors also go there.
    *
    * @defaultValue `console.error`, unless the store has a `log`
    */

@@ -4,7 +4,7 @@
  * A version of the key belongs to this registration if it has its lease, or none, as after a plain `put`. The registrar
  * adopts the value of every such version, from any writer. A version with another lease belongs to a newer registration.
  *
- * Each write requires that the key is unchanged since it was read. So the first one overwrites no record, and
+ * Each write requires that the key is unchanged since it was read. So the first one overwrites no permanent record, and
  * a later one reverts neither a newer value nor a newer registration.
  */
 
@@ -17,8 +17,8 @@ import type { CallOptions } from '../backend.js';
 import { Compacted } from '../errors.js';
 import type { KeyValue, RangeResponse, TxnRequest } from '../model.js';
 import { untilDeleted } from './key-monitor.js';
+import { refusePermanentRecord } from './permanent-record.js';
 import { isRecoverable, withinTtl } from './queue.js';
-import { refuseRecord } from './record-guard.js';
 
 interface Settings {
   readonly key: Uint8Array;
@@ -61,12 +61,10 @@ export class Registrar {
     this.value = value;
   }
 
-  /** @param older - This store's earlier registrations of the key, which it may take over whatever their TTL. */
-  async create(older: readonly Registrar[]): Promise<void> {
+  async create(): Promise<void> {
     const { context, call, value } = this;
     const { key, timing } = this.settings;
     const lease = await grantLease(context, timing, call);
-    const maxTtlSeconds = Math.max(lease.ttlSeconds, ...older.map(({ settings }) => settings.timing.ttlSeconds));
     try {
       for (let current: KeyValue | null = null; ; ) {
         const request: TxnRequest = { ...putOver(current, key, value, lease), failure: [{ type: 'range', key }] };
@@ -74,7 +72,7 @@ export class Registrar {
         if (succeeded) return this.recordWrite(lease, value, revision, current);
 
         current = (responses[0] as RangeResponse).entries[0] ?? null;
-        if (current !== null) await refuseRecord(context, current, maxTtlSeconds, call);
+        if (current !== null) await refusePermanentRecord(context, current, call);
       }
     } catch (error) {
       void lease.revoke();

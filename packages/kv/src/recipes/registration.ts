@@ -63,7 +63,7 @@ export async function register(
   };
 
   try {
-    await retry(context, scope.signal, () => registrar.create(older), onFailure);
+    await retry(context, scope.signal, () => registrar.create(), onFailure);
     for (const each of older) each.replace();
   } catch (error) {
     scope.abort();

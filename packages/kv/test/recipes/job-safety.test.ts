@@ -7,7 +7,7 @@ import { cron } from '../../src/recipes/jobs/cron.js';
 import { StartLimiter } from '../../src/recipes/jobs/start-limiter.js';
 import { aborted } from '../suite/recipes.js';
 import { skewedClock } from '../virtual-cluster.js';
-import { failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import { failBefore, puts, virtualInstances } from '../virtual-instances.js';
 
 const HOUR_MS = 3_600_000;
 const NAMES = Array.from({ length: 40 }, (_, i) => `job-${i}`);
@@ -116,30 +116,14 @@ describe('deleted keys', () => {
 });
 
 describe('warnings', () => {
-  test('data under the name of a deployed job is logged, unless it is a recipe or allowKeyOverlap is set', async () => {
+  test("a name that overlaps the application's keys is logged once, and a nested recipe is not", async () => {
     const { instance, finish, elapse } = await virtualInstances();
-    const deploy = async (id: string, options = {}) => {
-      const { kv, logged } = instance(id);
-      for (const name of ['a', 'cache']) cron(kv.namespace('app/'), name, '0 3 * * *', idle, options);
-      await elapse(200);
-      return [logged('warn'), logged('error')];
-    };
-    await deploy('first');
-    const app = instance().kv.namespace('app/');
+    const { kv, logged } = instance();
+    const app = kv.namespace('app/');
     await finish(Promise.all([app.put('cache/home', ''), app.lock('a/b'), app.semaphore('a/s', 1).acquire()]));
-    expect(await deploy('second')).toMatchObject([[{ job: 'app/cache', key: 'app/cache/home' }], []]);
-    expect(await deploy('third', { allowKeyOverlap: true })).toEqual([[], []]);
-  });
-
-  test.each([
-    ['is denied', new NotApplied('rejected', 'etcdserver: permission denied'), 0],
-    ['times out', UNREACHABLE, 1],
-  ])('a new job runs if the read of its name %s', async (_, error, reports) => {
-    const { instance, finish } = await virtualInstances();
-    const { kv, inject, logged } = instance();
-    inject((request) => request.type === 'range', failBefore(error));
-    await finish(new Promise((resolve) => kv.every('job', HOUR_MS, resolve)));
-    expect(logged('error')).toHaveLength(reports);
+    for (const name of ['a', 'cache']) cron(app, name, '0 3 * * *', idle);
+    await elapse(200);
+    expect(logged('warn')).toMatchObject([{ job: 'app/cache', key: 'app/cache/home' }]);
   });
 
   test('a tick that exceeds maxLatenessMs is logged at once, and only once', async () => {

@@ -111,7 +111,7 @@ test('the removal of a detached entry is repeated after a failure, and spares a 
 test('a record that is written while a registration takes over an entry is not overwritten', async () => {
   const { store, instance, finish } = await virtualInstances();
   const { kv, inject } = instance();
-  await finish(store.put('s/a', 'crashed', { ttlSeconds: QUIET.ttlSeconds }));
+  await finish(store.put('s/a', 'crashed', { ttlSeconds: 60 }));
   inject(puts('serving'), (send) => send());
   inject(puts('serving'), async (send) => {
     await store.delete('s/a');

@@ -1,6 +1,6 @@
 /** The part of the shared suite for the calls that are refused, because they would lose or mix up data. */
 import { describe, expect, test } from 'vitest';
-import type { EveryOptions, LockOptions, Schedule } from '../../src/api/index.js';
+import type { LockOptions } from '../../src/api/index.js';
 import { cron } from '../../src/recipes/jobs/cron.js';
 import { LONG } from './recipes.js';
 import type { Fixture } from './suite.js';
@@ -55,39 +55,9 @@ export function refusalTests(f: Fixture): void {
     });
   });
 
-  describe.each<[string, (name: string, job: () => void, options: EveryOptions) => Schedule]>([
-    ['every', (name, job, options) => f.kv.every(name, 20, job, options)],
-    ['cron', (name, job, options) => cron(f.kv, name, '* * * * * *', job, options)],
-  ])('a new job of %s', (_, start) => {
-    test.each(['j', 'j/milk'])('refuses the name j next to the key %s, unless allowKeyOverlap is set', async (key) => {
-      await f.other.put(k(key), '');
-      const outcome = (options = {}) =>
-        new Promise((resolve) => start(k('j'), () => resolve('ran'), { ...LONG, ...options, onError: resolve }));
-      const message = expect.stringContaining(`overlaps the key "${k(key)}"`);
-      expect(await outcome()).toMatchObject({ name: 'RangeError', code: 'bad-option', message });
-      expect(await f.other.count({ prefix: k('') })).toBe(1);
-      expect(await outcome({ allowKeyOverlap: true })).toBe('ran');
-    });
-  });
-
-  describe('the name of a job', () => {
-    const outcome = (name: string) =>
-      new Promise((resolve) => f.kv.every(k(name), 20, () => resolve('ran'), { ...LONG, onError: resolve }));
-
-    test('is accepted above any number of nested recipes, and refused if data follows them', async () => {
-      await Promise.all(Array.from({ length: 40 }, (_, i) => f.other.put(k(`n/j/${i}/.limit`), '1')));
-      await f.other.put(k('n/z'), '');
-      expect([await outcome('n/j'), await outcome('n')]).toMatchObject(['ran', { code: 'bad-option' }]);
-    });
-
-    test.each([
-      ['its schedule', () => k('j/.schedule'), { version: 1, schedule: 'other', sinceMs: 0 }],
-      ['its claim', () => k('j/last-tick'), { version: 1, startMs: 0, token: 1 }],
-      ['the copy of its claim', () => `.dsys/claims/${k('j')}`, { version: 1, startMs: 0, token: 1 }],
-    ])('is accepted among data if the store already has %s', async (_, key, record) => {
-      await Promise.all([f.other.put(k('j'), ''), f.other.put(k('j/data'), ''), f.other.putJson(key(), record)]);
-      expect(await outcome('j')).toBe('ran');
-    });
+  test('a job runs although its name is a key and has data under it', async () => {
+    await Promise.all([f.kv.put(k('j'), ''), f.kv.put(k('j/data'), '')]);
+    expect(await new Promise((resolve) => f.kv.every(k('j'), HOUR_MS, resolve, LONG))).toMatchObject({ attempt: 1 });
   });
 
   describe('the prefix of a namespace', () => {

@@ -65,32 +65,6 @@ export function registrationTests(f: Fixture): void {
       },
     );
 
-    test.each(['a TTL', 'a lease', 'a lease that a later put has removed'])(
-      'refuses to overwrite a record with %s, if that is longer than its own TTL',
-      async (kind) => {
-        const longer = { ttlSeconds: LONG.ttlSeconds + 1 };
-        await f.other.put(k('s/a'), 'record', kind === 'a TTL' ? longer : { lease: await f.other.lease(longer) });
-        if (kind.includes('removed')) await f.other.put(k('s/a'), 'record');
-        const record = await f.other.get(k('s/a'));
-
-        const message = expect.stringContaining(`"${k('s/a')}" holds`);
-        await expect(register('serving')).rejects.toMatchObject({ name: 'RangeError', code: 'bad-option', message });
-        await f.kv.close();
-        expect(await f.other.get(k('s/a'))).toMatchObject({ modRevision: record!.modRevision, lease: record!.lease });
-      },
-    );
-
-    test.each([
-      ["another process's registration with a shorter TTL", 'other', 30, 60],
-      ["another process's registration with a TTL below the store's minimum", 'other', 1, 1],
-      ["this store's registration with a longer TTL", 'kv', 60, 30],
-    ] as const)('takes over %s', async (_, store, olderTtl, ttlSeconds) => {
-      await f[store].register(k('s'), 'a', 'older', { ttlSeconds: olderTtl, onError() {} });
-      await f.kv.register(k('s'), 'a', 'newer', { ttlSeconds, onError() {} });
-      const isListed = ([entry]) => entry?.text() === 'newer';
-      await nextWhere(f.other.discover(k('s'))[Symbol.asyncIterator](), isListed);
-    });
-
     test.each([0, 1, 3])('takes over the entry of a crashed instance after %i plain puts', async (puts) => {
       const { revision } = await f.other.put(k('s/a'), 'serving', LONG);
       await f.other.put(k('unrelated'), '');

@@ -10,16 +10,8 @@ import { keyOf, textOf } from '../../api/bytes.js';
 import { type Context, isDenied, wallNow } from '../../api/context.js';
 import { LeaseEnded } from '../../api/lease.js';
 import type { CallOptions } from '../../backend.js';
-import type {
-  Comparison,
-  KvRequest,
-  PutRequest,
-  RangeRequest,
-  RangeResponse,
-  TxnRequest,
-  TxnResponse,
-} from '../../model.js';
-import { firstDataKey, KeyOverlap } from '../key-overlap.js';
+import type { Comparison, KvRequest, PutRequest, RangeResponse, TxnRequest, TxnResponse } from '../../model.js';
+import { firstDataKey } from '../key-overlap.js';
 import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.js';
 import { isQueued, type Ticket } from '../queue.js';
 import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.js';
@@ -28,7 +20,7 @@ import type { RunRecord } from './types.js';
 /** A claim that is further in the future than this comes from a wrong clock. */
 export const MAX_SKEW_MS = 60_000;
 const UNCLAIMED = Number.NEGATIVE_INFINITY;
-/** Number of keys under a job's name among which it first looks for the application's keys. */
+/** Number of keys under a job's name among which to look for the application's keys. */
 const OVERLAP_SAMPLE = 32;
 
 export interface JobState {
@@ -58,28 +50,22 @@ export class JobKeys {
   #copyKey: Uint8Array | null;
   #lastClaimedMs = UNCLAIMED;
   #contestedMs = UNCLAIMED;
-  #mustCheckName: boolean;
+  #hasWarnedOfOverlap = false;
 
-  constructor(context: Context, fullName: string, allowKeyOverlap: boolean) {
+  constructor(context: Context, fullName: string) {
     this.#context = context;
     this.#name = fullName;
     this.#copyKey = keyOf('name', CLAIM_COPIES + fullName);
-    this.#mustCheckName = !allowKeyOverlap;
   }
 
-  /**
-   * Stores a schedule unless the job already has it. Returns the time since which the job has had it.
-   *
-   * @throws KeyOverlap if the job is new, and its name is among the application's data.
-   */
+  /** Stores a schedule unless the job already has it. Returns the time since which the job has had it. */
   async register(own: ScheduleRecord, call: CallOptions): Promise<number> {
     const { root } = this.#context;
     const put = this.#put(SCHEDULE, own);
-    const sample = this.#listing(OVERLAP_SAMPLE);
+    const sample = { type: 'range', ...rangeUnder(this.#name), keysOnly: true, limit: OVERLAP_SAMPLE } as const;
     const { responses } = await root.execute(txn([], [{ type: 'range', key: put.key }, sample]), call);
     const [schedule, sampled] = responses as [RangeResponse, RangeResponse];
-    if (this.#mustCheckName) await this.#checkName(schedule.entries.length > 0, sampled, call);
-    this.#mustCheckName = false;
+    this.#warnOfOverlap(firstDataKey(sampled.entries));
 
     const stored = scheduleIn(schedule.entries[0]);
     if (stored?.schedule === own.schedule && stored.sinceMs <= own.sinceMs) return stored.sinceMs;
@@ -175,35 +161,12 @@ export class JobKeys {
     await this.#context.root.execute(txn(this.#isHeld(ticket), [this.#put(LAST_RUN, run)]), call);
   }
 
-  /** A new job is refused before it writes a key. One that the store already has must not lose its ticks. */
-  async #checkName(hasSchedule: boolean, sample: RangeResponse, call: CallOptions): Promise<void> {
-    const key = hasSchedule ? firstDataKey(sample.entries) : await this.#findData(sample, call);
-    if (key === undefined) return;
-
-    const problem = `The job's name ${JSON.stringify(this.#name)} overlaps the key ${JSON.stringify(key)}, so the job's keys are listed and deleted with your data. Choose a name outside your data, or pass { allowKeyOverlap: true }.`;
-    if (!hasSchedule && (await this.read(call)).claimedMs === UNCLAIMED) throw new KeyOverlap(problem);
-    this.#context.telemetry.log('warn', problem, { job: this.#name, key });
-  }
-
-  /** Looks beyond the sample, which the keys of nested recipes can fill, and then at the key `name`. */
-  async #findData({ entries, more }: RangeResponse, call: CallOptions): Promise<string | undefined> {
-    const { root } = this.#context;
-    const key = firstDataKey(entries);
-    if (key !== undefined) return key;
-    if (more) return this.#findData(await root.execute(this.#listing(16 * entries.length), call), call);
-
-    try {
-      const named = await root.execute({ type: 'range', key: keyOf('name', this.#name), keysOnly: true }, call);
-      return firstDataKey(named.entries);
-    } catch (error) {
-      // An etcd user may have access to `name/` alone. The key `name` is then not among its data.
-      if (!isDenied(error)) throw error;
-      return undefined;
-    }
-  }
-
-  #listing(limit: number): RangeRequest {
-    return { type: 'range', ...rangeUnder(this.#name), keysOnly: true, limit };
+  /** A lock with such a name is refused. A job has no caller to receive the error, and would silently stop running. */
+  #warnOfOverlap(key: string | undefined): void {
+    if (key === undefined || this.#hasWarnedOfOverlap) return;
+    this.#hasWarnedOfOverlap = true;
+    const message = 'a job shares its prefix with other keys; rename it, because deleting the prefix aborts its run';
+    this.#context.telemetry.log('warn', message, { job: this.#name, key });
   }
 
   /** Returns the time of a missing claim. Deleting a claim from a wrong clock is the documented way to resume a job. */

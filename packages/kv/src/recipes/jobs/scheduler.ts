@@ -11,7 +11,6 @@
 import * as shared from '@dsys/core/service/internal';
 import { type Context, isFull, isOutage, retry, wallNow } from '../../api/context.js';
 import { Scope, wakeUnlessAborted } from '../../api/scope.js';
-import { KeyOverlap } from '../key-overlap.js';
 import { LAST_TICK } from '../layout.js';
 import { contend, instanceOf, type Ticket } from '../queue.js';
 import { JobKeys, type JobState, MAX_SKEW_MS } from './job-keys.js';
@@ -47,23 +46,18 @@ export class Scheduler {
     this.#settings = settings;
     this.#stopping = stopping;
     this.#aborting = aborting;
-    this.#keys = new JobKeys(context, settings.fullName, settings.allowKeyOverlap);
+    this.#keys = new JobKeys(context, settings.fullName);
     this.#supervisor = new Supervisor(context, settings, aborting);
     this.#sinceMs = settings.timetable.since(wallNow(context));
   }
 
-  /** Rejects once the schedule has stopped or the store closes, or if the job's name is refused. */
+  /** Rejects once the schedule has stopped or the store closes. */
   async run(): Promise<never> {
     const { timetable, report } = this.#settings;
     const signal = this.#stopping;
     const own = { schedule: timetable.description, sinceMs: this.#sinceMs };
-    const onFailure = (error: unknown): void => {
-      if (error instanceof KeyOverlap) throw error;
-      report(error);
-    };
-
     const inSlot = <T>(work: (release: () => void) => Promise<T>): Promise<T> =>
-      retry(this.#context, signal, () => this.#context.jobStarts.withSlot(signal, work), onFailure);
+      retry(this.#context, signal, () => this.#context.jobStarts.withSlot(signal, work), report);
     this.#sinceMs = await inSlot(() => this.#keys.register(own, { signal }));
     for (;;) await inSlot((release) => this.#step(release));
   }

@@ -1,6 +1,6 @@
 /** Validates the arguments of a job. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
-import { checkFunction, flagOf, integerOf, positiveOf } from '../../api/arguments.js';
+import { checkFunction, integerOf, positiveOf } from '../../api/arguments.js';
 import type { Context } from '../../api/context.js';
 import { TIMING_NAMES, type Timing, timingOf } from '../../api/lease.js';
 import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../background.js';
@@ -26,7 +26,6 @@ export interface JobSettings extends JobDefinition {
   readonly maxLatenessMs: number;
   readonly runTimeoutMs: number;
   readonly drainMs: number;
-  readonly allowKeyOverlap: boolean;
   readonly signal: AbortSignal | undefined;
   readonly report: Reporter;
 }
@@ -41,7 +40,6 @@ export const JOB_NAMES: OptionNames<EveryOptions> = {
   maxLatenessMs: true,
   runTimeoutMs: true,
   drainMs: true,
-  allowKeyOverlap: true,
 };
 
 export function jobSettingsOf(context: Context, definition: JobDefinition, options: EveryOptions): JobSettings {
@@ -65,7 +63,6 @@ export function jobSettingsOf(context: Context, definition: JobDefinition, optio
     maxLatenessMs: positiveOf('maxLatenessMs', options.maxLatenessMs) ?? Number.POSITIVE_INFINITY,
     runTimeoutMs: positiveOf('runTimeoutMs', options.runTimeoutMs) ?? Number.POSITIVE_INFINITY,
     drainMs: integerOf('drainMs', drainMs, 0),
-    allowKeyOverlap: flagOf('allowKeyOverlap', options.allowKeyOverlap) ?? false,
     signal,
     report: reporterOf(context, recipe, name, options),
   };

@@ -15,7 +15,7 @@ import type { Ownership } from '../lock.js';
  * | `background task failed` | error | `recipe`, `key`, `error` |
  * | `job skipped late ticks` | warn | `job`, `firstSkippedMs`, `maxLatenessMs` |
  * | `restored the deleted keys of a job` | warn | `job` |
- * | `The job's name … overlaps the key …` | warn | `job`, `key` |
+ * | `a job shares its prefix with other keys; …` | warn | `job`, `key` |
  * | `job run was stopped` | info | `job`, `attempt` |
  * | `job skipped ticks` | info | `job`, `firstSkippedMs`, `scheduledMs` |
  * | `job run succeeded` | debug | `job`, `durationMs` |
@@ -67,14 +67,6 @@ export interface EveryOptions extends LeaseTiming, BackgroundOptions {
    * @defaultValue 0
    */
   readonly drainMs?: number | undefined;
-  /**
-   * Whether to accept a name that is itself a key, or that has data under `name/`. Reads of that prefix then return the
-   * job's keys, and deleting it aborts the current run. Without this option, a new job with such a name passes a
-   * `RangeError` to `onError` and stops. A job that the store already has logs a warning, and continues.
-   *
-   * @defaultValue `false`
-   */
-  readonly allowKeyOverlap?: boolean | undefined;
 }
 
 /** Options of {@link cron}. */

@@ -93,13 +93,6 @@ describeWith([ETCD, ETCDCTL], 'users', () => {
     expect(await (await connectTo([etcd], app)).withLock('mutex', () => 'held')).toBe('held');
   });
 
-  test('a job runs if only the keys under its name are permitted', async () => {
-    await root('role grant-permission app --prefix readwrite nightly/');
-    const kv = await connectTo([etcd], { ...app, log() {} });
-    const run = await new Promise((resolve, onError) => kv.every('nightly', 3_600_000, resolve, { onError }));
-    expect(run).toMatchObject({ attempt: 1 });
-  });
-
   test('a job runs with a warning if the copy of its claim is outside the permitted keys', async () => {
     const warnings: unknown[] = [];
     const kv = await connectTo([etcd], {
