@@ -1,6 +1,6 @@
 /** The corners of JavaScript's objects, arrays and collections, which the random commands of `transactions.test.ts` miss. */
 import { inspect } from 'node:util';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { decodeCallResult } from '../../src/replicated/log-format.js';
 import { original } from '../../src/replicated/transactions/original.js';
 import { bytesOf, call, runnerOf } from './runner.js';
@@ -70,6 +70,7 @@ const ARRAYS: Record<string, Command> = {
   'is extended, and then filled': ({ list }) => [(list.length = 5), list.fill(0, 3)],
   'gets an invalid length': ({ list }) => outcomesOf(() => (list.length = -1)),
   'is emptied from both ends': ({ list }) => [list.pop(), list.shift(), list.pop(), list.pop(), list.shift()],
+  'grows at its start': ({ list }) => list.unshift(4, 5),
   'is spliced at its ends': ({ list }) => [list.splice(), list.splice(3, 0, 4), list.splice(9, 1, 5), list.splice(-1)],
   'is spliced inside': ({ list }) => [list.splice(1, 0, 4), list.splice(-9, -1, 5), list.splice(0, 2), list.splice(1)],
   'gets thousands of items inside': ({ list }) => list.splice(1, 1, ...numbers(5_000)),
@@ -94,7 +95,7 @@ const ARRAYS: Record<string, Command> = {
     ...[2, 1].map((length) => Reflect.set(list, 'length', length)),
     ...outcomesOf(
       () => list.push(3),
-      () => list.pop(),
+      () => list.shift(),
     ),
     ...numbers(40).map((i) => (list[i % 2] = i)),
   ],
@@ -119,6 +120,7 @@ const OBJECTS: Record<string, Command> = {
   'deletes a field that it has changed': ({ record }) => [record.a++, delete record.a, Object.keys(record)],
   'deletes a field that hides an inherited one': ({ record }) => [delete record.toString, String(record)],
   'deletes a field of a dictionary': ({ dictionary }) => [delete dictionary.a, dictionary.a, 'a' in dictionary],
+  'hides an inherited field': ({ record }) => (record.valueOf = 1),
   'has a symbol key for a while': ({ record }) => [(record[Symbol.match] = 1), delete record[Symbol.match]],
   'assigns "__proto__" where that is an ordinary key': ({ record, dictionary }) => {
     Object.defineProperty(record, '__proto__', { ...FIELD, value: 1 });
@@ -135,6 +137,7 @@ const OBJECTS: Record<string, Command> = {
     Reflect.defineProperty(sealed, 'a', { value: 3 }),
     Reflect.defineProperty(sealed, 'a', { ...FIELD, value: 4 }),
   ],
+  'cannot get a field by definition': ({ closed }) => Reflect.defineProperty(closed, 'x', FIELD),
   'cannot be extended': ({ closed }) => [Reflect.set(closed, 'x', 1), delete closed.a, closed.b++],
 };
 
@@ -166,8 +169,8 @@ const COLLECTIONS: Record<string, Command> = {
 const INSERTIONS: Record<string, Command> = {
   'changes a Date and bytes after it has inserted them': (state) => {
     const [date, bytes] = [new Date(1), Uint8Array.of(1)];
-    state.x = [date, bytes];
-    return [state.x[0] === date, date.setTime(2), bytes[0]++];
+    Object.assign(state, { x: date, y: bytes });
+    return [state.x === date, date.setTime(2), bytes[0]++];
   },
   'changes a stored Date and bytes': ({ since, bytes }) => [since.setTime(6), bytes[0]++],
   'stores a Date in a second place': (state) => [(state.x = state.since), state.x.setTime(6)],
@@ -219,6 +222,12 @@ describe('an array from before transactions', () => {
     ]);
   });
 
+  test('gets its items back after a failure, if it is long and sealed', () => {
+    const runner = runnerOf(Object.seal(numbers(5_000)));
+    expect(() => call(runner, (list) => [list.fill(0), refuse()])).toThrow('refused');
+    expect(runner.state).toEqual(numbers(5_000));
+  });
+
   test('with a property can change its items, and gets that property back after a failure', () => {
     const runner = runnerOf(Object.assign([1], { label: 'a' }));
     call(runner, (list) => [(list[1] = 2), (list.length = 2), delete list[5]]);
@@ -234,6 +243,13 @@ describe('a view of a collection', () => {
     expect(call(runner, (map) => Object.isExtensible(map))).toBe(true);
     expect(() => call(runner, (map) => (map.x = 1))).toThrow('with the property "x"');
     expect(call(runner, (map) => [map.x, map.size])).toEqual([undefined, 100]);
+  });
+
+  test('shows the changes of earlier commands once', () => {
+    const runner = runnerOf(new Set([1]));
+    call(runner, (set) => void set.add(2));
+    expect(call(runner, (set) => [set.add(3).size, [...set]])).toEqual([3, [1, 2, 3]]);
+    expect(runner.state).toEqual(new Set([1, 2, 3]));
   });
 
   test('is not shared with another transaction that runs meanwhile', () => {
@@ -261,11 +277,51 @@ test('views that outlive their command read and write the state directly', () =>
   Object.assign(kept.list, { 0: 0, x: 1, length: 3 });
   delete kept.list.x;
   kept.map.set('x', { n: 2 }).delete('a');
+  kept.set.clear();
   kept.set.add(4);
 
-  expect([state.list, [...state.map.keys()], state.set.size]).toEqual([[0, { n: 3 }, 4], ['b', 'c', 'x'], 4]);
+  expect([state.list, [...state.map.keys()], [...kept.set]]).toEqual([[0, { n: 3 }, 4], ['b', 'c', 'x'], [4]]);
   expect(kept.record.b).toBe(state.record.b);
   expect(original(kept.list)).toBe(state.list);
+});
+
+test('a view that outlives a failed command writes the state directly too', () => {
+  const runner = runnerOf({});
+  let kept = {};
+  expect(() => call(runner, (view) => [(kept = view), refuse()])).toThrow('refused');
+  kept.a = 1;
+  expect(runner.state).toEqual({ a: 1 });
+});
+
+test('a constant is copied even if the state already has it', () => {
+  const constant = { n: 1 };
+  const runner = runnerOf({ a: constant });
+  call(runner, (state) => [state.a.n, (state.b = constant)]);
+  call(runner, ({ b }) => b.n++);
+  expect(runner.state).toEqual({ a: { n: 1 }, b: { n: 2 } });
+});
+
+describe('structuredClone in a command', () => {
+  test('copies a view that has an instance of a registered class, which the state keeps as it is', () => {
+    class Point {
+      x = 1;
+    }
+    const is = (value: object) => value instanceof Point;
+    const runner = runnerOf({}, { point: { is, toBytes: () => new Uint8Array(0), fromBytes: () => new Point() } });
+    const point = new Point();
+    call(runnerOf({}), () => 'a command of a service without types');
+    expect(call(runner, (state) => structuredClone(Object.assign(state, { point })).point.x)).toBe(1);
+    expect(runner.state.point).toBe(point);
+  });
+
+  test('uses a polyfill that was installed after an earlier command', () => {
+    const runner = runnerOf({});
+    const clone: Command = () => structuredClone(1);
+    expect(call(runner, clone)).toBe(1);
+    vi.stubGlobal('structuredClone', () => 'polyfill');
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(call(runner, clone)).toBe('polyfill');
+  });
 });
 
 describe('original()', () => {
@@ -274,13 +330,13 @@ describe('original()', () => {
     expect(call(runnerOf(initial()), scan)).toEqual([true, true, false, new Set([1, 2, 3])]);
   });
 
-  test('is needed for an inserted object to be stored as it is, unless it is frozen', () => {
-    const [constant, frozen] = [{ n: 1 }, Object.freeze({ n: 1 })];
-    const runner = runnerOf({});
-    call(runner, (state) => void (state.a = constant));
-    call(runner, (state) => void [original(state), (state.b = frozen)]);
-    call(runner, ({ a, b }) => [a.n++, b.n++]);
-    expect([runner.state, constant]).toEqual([{ a: { n: 2 }, b: { n: 2 } }, { n: 1 }]);
+  test('does not let a frozen object, or the view of an earlier command, into the state', () => {
+    const runner = runnerOf({ a: { n: 1 } });
+    let kept = {};
+    call(runner, ({ a }) => void (kept = a));
+    call(runner, (state) => void [original(state), (state.b = Object.freeze({ n: 1 })), (state.c = kept)]);
+    call(runner, ({ b, c }) => [b.n++, c.n++]);
+    expect(runner.state).toEqual({ a: { n: 1 }, b: { n: 2 }, c: { n: 2 } });
   });
 });
 
@@ -290,12 +346,14 @@ describe('a refusal', () => {
     ['no deleted path', (s) => [(s.near.shared.f = refuse), delete s.near.shared], 'state.deep.er.shared.f cannot'],
     ['no replaced path', (s) => [(s.near.shared.f = refuse), (s.x = 1), (s.near = 1)], 'state.deep.er.shared.f cannot'],
     ['a part that has left the state', (s) => Object.freeze(s.queue.pop()), 'A part of the state cannot'],
+    ['an array without a prototype', (s) => (s.x = Object.setPrototypeOf([], null)), 'state.x cannot'],
+    ['a symbol key from before transactions', (s) => (s[Symbol.match] = 2), 'it has a symbol key'],
     ['a function as a prototype', (s) => Reflect.set(s.near, '__proto__', refuse), 'its prototype was changed'],
     ['a setter', (s) => Object.defineProperty(s, 'near', { set: refuse }), 'its property "near" is a getter, a setter'],
-    ['the largest index as a hole', (s) => (s.queue[2 ** 32 - 2] = 1), 'it is an array with a hole'],
   ])('names %s', (_, command, message) => {
     const shared = {};
-    const runner = runnerOf({ near: { shared }, deep: { er: { shared } }, queue: [{}] });
+    const cyclic = { near: { shared }, deep: { er: { shared } }, queue: [{}], [Symbol.match]: 1 };
+    const runner = runnerOf(Object.assign(cyclic, { self: cyclic }));
     expect(() => call(runner, (state) => void command(state))).toThrow(message);
   });
 

@@ -13,6 +13,7 @@ export class SmallMap {
     return undefined;
   }
 
+  /** The key must be new. */
   set(key: unknown, value: unknown): void {
     if (this.map !== null) {
       this.map.set(key, value);
@@ -23,9 +24,7 @@ export class SmallMap {
     if (++this.size <= MAX_LISTED_ENTRIES) return;
 
     this.map = new Map();
-    for (let link: Link | null = this.last; link !== null; link = link.previous) {
-      if (!this.map.has(link.key)) this.map.set(link.key, link.value);
-    }
+    for (let link: Link | null = this.last; link !== null; link = link.previous) this.map.set(link.key, link.value);
   }
 }
 
