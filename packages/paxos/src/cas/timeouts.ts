@@ -96,11 +96,9 @@ export function pauseMs({ settings, random, phaseMs, nodes }: CasState, { refuse
  */
 export function yieldMs({ id, random, phaseMs }: CasState, work: Work, cell: Cell): number {
   const { promised, vote } = cell;
-  if (phaseMs === 0 || vote === null || promised!.id === id || isImpliedByVote(cell) || work.yieldedTo === promised) {
-    return 0;
-  }
+  if (phaseMs === 0 || vote === null || promised!.id === id || isImpliedByVote(cell)) return 0;
 
-  // A proposer that has not used its last turn gets no other. It may keep restarting, and never reach phase 2.
+  // A proposer that has not used its last turn gets no other, whether it still has that ballot or keeps restarting.
   const { yieldedTo } = work;
   const hasWastedTurn = yieldedTo?.id === promised!.id && compareBallots(vote.ballot, yieldedTo) < 0;
   if (hasWastedTurn) return 0;
