@@ -439,8 +439,8 @@ testWith([OPENSSL], 'a member that has kept five replaced states is not restarte
     import { restartAfterSecondExclusion } from './exclusion-restart.mjs';
     const stop = () => console.log('stopped');
     const onExcluded = restartAfterSecondExclusion({ dir: '..', delayMs: 0, stop, log: console.log });
-    onExcluded('It keeps its state.');
-    onExcluded('It had already been repaired, so it stays excluded.');`;
+    onExcluded();
+    onExcluded();`;
   const keepState = (index: number) => writeFileSync(join(site.volume('snapshots'), `replaced-state-${index}-1`), '');
   const exclude = () => execute(process.execPath, ['--input-type=module', '-e', script], { cwd: site.project() });
   for (const index of [1, 2, 3, 4]) keepState(index);

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 /** Each repair keeps a copy of the replaced state, so endless restarts of wrong code would fill the disk. */
 const MAX_REPLACED_STATES = 5;
 
-/** Returns the function to call with the reason of each exclusion. `stop` must end the process, which its supervisor then restarts. */
+/** Returns the function to call at each exclusion. `stop` must end the process, which its supervisor then restarts. */
 export function restartAfterSecondExclusion({ dir, delayMs, stop, log }) {
   const snapshots = join(dir, 'snapshots');
+  let exclusions = 0;
 
   function restart() {
     const copies = readdirSync(snapshots).filter((name) => name.startsWith('replaced-state-')).length;
@@ -20,8 +21,8 @@ export function restartAfterSecondExclusion({ dir, delayMs, stop, log }) {
     stop();
   }
 
-  // One exclusion can be logged with several reasons, for example at the start and then during a repair.
-  return (reason) => {
-    if (reason.includes('already been repaired')) setTimeout(restart, delayMs);
+  return () => {
+    exclusions++;
+    if (exclusions === 2) setTimeout(restart, delayMs);
   };
 }

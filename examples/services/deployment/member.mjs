@@ -67,7 +67,7 @@ db = await replicate({
     // Unlike health(), the log also reports an exclusion before replicate() has resolved.
     if (message !== 'excluded this member') return;
     trial.onExcluded();
-    onExcluded(fields.reason);
+    onExcluded();
   },
 }).catch(exitAfter);
 db.on('closed', ({ error }) => (error ? exitAfter(error) : process.exit()));

@@ -1,5 +1,5 @@
 /** Checks the names in an options object, so that a misspelt option is never ignored. */
-import { requireOptions } from './bad-option.js';
+import { outOfRange, requireOptions } from './bad-option.js';
 
 /**
  * Every option of `T`. The compiler rejects a table that omits one.
@@ -21,6 +21,8 @@ export interface UnknownOptionPolicy {
    */
   readonly suggestions?: Readonly<Record<string, string>>;
 }
+
+type Fields = Readonly<Record<string, unknown>>;
 
 const MAX_NAME_LENGTH = 64;
 
@@ -79,7 +81,7 @@ export function resolveStructureOptions<T extends object>(
 
 function firstUnknown(options: object, names: object): string | undefined {
   for (const name of Object.keys(requireOptions(options))) {
-    if (!Object.hasOwn(names, name) && (options as Record<string, unknown>)[name] !== undefined) return name;
+    if ((names as Fields)[name] !== true && (options as Fields)[name] !== undefined) return name;
   }
   return undefined;
 }
@@ -91,6 +93,8 @@ function unknownOption(
   { suggestions = {} }: UnknownOptionPolicy = {},
   advice = '',
 ): RangeError {
+  if (Object.hasOwn(names, option)) return outOfRange(`names.${option}`, 'true', (names as Fields)[option]);
+
   const name = option.slice(0, MAX_NAME_LENGTH);
   const nearest = Object.hasOwn(suggestions, name) ? suggestions[name] : nearestName(name, names);
   const remedy =

@@ -41,3 +41,8 @@ test.each([7, null, []])('%j is rejected because it is not an options object', (
   expect(() => resolveOptions('open', options, NAMES)).toThrow(TypeError);
   expect(() => resolveStructureOptions('open', options, NAMES)).toThrow(TypeError);
 });
+
+test('an option whose entry in the table is an alias throws, instead of keeping its old name', () => {
+  const names = { timeoutMs: true, waitMs: 'timeoutMs' };
+  expect(() => resolveOptions('connect', { waitMs: 50 }, names)).toThrow('names.waitMs must be true, got "timeoutMs"');
+});

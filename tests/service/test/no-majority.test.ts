@@ -139,6 +139,17 @@ test('while a member is down, the others restart, refuse, and serve after a repa
   expect(await s.counts(['n1', 'n3'])).toEqual([12, 12]);
 });
 
+test('a member that restarts without a majority, and is then overruled, logs one exclusion', async () => {
+  const s = await withThreeStates();
+  await s.advance(500);
+  await s.run(s.start('n2'));
+  await s.run(s.member('n1').repair({ from: 'n3' }));
+  await s.untilReady();
+
+  const countOf = (message: string) => s.logs.filter((line) => line.startsWith(`${message} {"node":"n2"`)).length;
+  expect([countOf('excluded this member'), countOf('the exclusion changed')]).toEqual([1, 1]);
+});
+
 test('a correction can be deployed and activated while all members refuse', async () => {
   const s = await withThreeStates('Raft', { activation: 'manual' });
   for (const [fee, id] of IDS.entries()) {

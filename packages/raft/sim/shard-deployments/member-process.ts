@@ -23,7 +23,7 @@ import { CASES, crashAfter, INVARIANTS, PROBES, SHARDS, type Site, type Step, sh
 
 export const CALL_MS = 3_000;
 const POLL_MS = 100;
-const REPAIR_STEP = /^(excluded this|stored the|copying the|The replaced state|wrote a snapshot|repaired this)/;
+const REPAIR_STEP = /^(excluded this|the exclusion|stored the|copying the|The replaced state|wrote a snapshot|repaired this)/;
 const AS_CLIENT = { isClient: true, isMember: false, names: null };
 
 /** The clients share the process's network, so they must not close it. */
@@ -146,7 +146,7 @@ export class MemberProcess {
     if (isRepairStep && site.repairs.isRepairing) this.maybeCrash(String(fields['donor'] ?? env.id));
     if (message === 'repaired this member' || message === 'resumed serving') this.isExcluded = false;
     if (message.startsWith('postponing the migration')) env.note('covered', CASES.expired);
-    if (message !== 'excluded this member' && message !== 'stopped serving') return;
+    if (!['excluded this member', 'the exclusion changed', 'stopped serving'].includes(message)) return;
     this.isExcluded = true;
     const reason = String(fields['reason']);
     site.repairs.onExcluded(env.id, reason);

@@ -93,6 +93,8 @@ export class Quarantine {
   /** The latest check that this process has computed. */
   private own: OwnCheck | null = null;
   private replacement: { readonly index: number; readonly release: string } | null = null;
+  /** Whether the current state's exclusion has been logged. Supervisors count those lines, so each has only one. */
+  private isExclusionLogged = false;
   /** Creates the error with which an unverified member stops. */
   private replayError: (() => Error) | null = null;
   /** Says where the latest replaced state is. */
@@ -301,6 +303,7 @@ export class Quarantine {
     this.replacement = { index, release: activeReleaseIn(this.context.registry()) };
     this.own = null;
     this.stage = 'replaced';
+    this.isExclusionLogged = false;
     this.provenance.markCopied(index).catch(() => undefined); // The repair retries it.
   }
 
@@ -403,7 +406,9 @@ export class Quarantine {
     const finding =
       stage === 'disputed' ? `No majority has this member's state at log index ${index}.` : differenceAt(index);
     this.problem = `${finding} ${cause ?? settings.stateCheck?.cause ?? EDITED}`;
-    settings.log('error', 'excluded this member', { node: id, index, reason: this.detail() });
+    const message = this.isExclusionLogged ? 'the exclusion changed' : 'excluded this member';
+    settings.log('error', message, { node: id, index, reason: this.detail() });
+    this.isExclusionLogged = true;
     if (marker !== null) this.setMarker(marker, index);
   }
 
@@ -411,6 +416,7 @@ export class Quarantine {
     const { id, settings, tasks } = this.context;
     this.stage = 'serving';
     this.isStateUnsaved = false;
+    this.isExclusionLogged = false;
     this.reviewProvenance();
     settings.log('info', message, { node: id });
     tasks.wake();

@@ -17,6 +17,7 @@ import { REPAIR_CASES, Repairs } from './repairs.js';
 /** The steps of a repair, by the start of their log message. */
 const STEPS = {
   'excluded this member': 'its exclusion',
+  'the exclusion changed': 'its exclusion',
   'stopped serving': 'finding no majority',
   'stored the exclusion': 'storing its exclusion',
   'copying the state': 'the start of a transfer',
