@@ -23,7 +23,8 @@ import { CASES, crashAfter, INVARIANTS, PROBES, SHARDS, type Site, type Step, sh
 
 export const CALL_MS = 3_000;
 const POLL_MS = 100;
-const REPAIR_STEP = /^(excluded this|the exclusion|stored the|copying the|The replaced state|wrote a snapshot|repaired this)/;
+const REPAIR_STEP =
+  /^(excluded this|the exclusion|stored the|copying the|The replaced state|wrote a snapshot|repaired this)/;
 const AS_CLIENT = { isClient: true, isMember: false, names: null };
 
 /** The clients share the process's network, so they must not close it. */
