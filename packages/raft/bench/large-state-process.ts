@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
-import { replicate } from '@dsys/raft/service';
+import { original, replicate } from '@dsys/raft/service';
 
 const [id, dir, members, checkIntervalMs] = process.argv.slice(2) as [string, string, string, string];
 
@@ -91,7 +91,7 @@ function longestOwnTurnMs(): number {
 const jobs = {
   add: (count: number) => db.call.add(count),
   snapshot: () => timed(() => db.snapshot({ timeoutMs: 600_000 })),
-  serialize: () => timed(() => db.read((state) => serialize(state).length, { stale: true })),
+  serialize: () => timed(() => db.read((state) => serialize(original(state)).length, { stale: true })),
   /** Returns the duration of the next check. */
   async check() {
     for (const end = performance.now() + 120_000; checksMs.length === 0; await sleep(20))
