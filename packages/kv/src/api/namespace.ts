@@ -73,8 +73,11 @@ const NAMES = {
   lease: { ...CALL_NAMES, ...TIMING_NAMES, keepAlive: true },
 } as const;
 
-/** A combining mark belongs to the letter before it. */
-const ENDS_IN_LETTER_OR_DIGIT = /[\p{L}\p{M}\p{N}]$/u;
+/**
+ * A combining mark belongs to the letter before it. The pattern is anchored at the start too, because Node.js 26.10
+ * otherwise misses a final character that is a surrogate pair.
+ */
+const ENDS_IN_LETTER_OR_DIGIT = /^.*[\p{L}\p{M}\p{N}]$/su;
 
 const hasSucceeded = ({ succeeded }: { readonly succeeded: boolean }): boolean => succeeded;
 const textIn = (entry: Entry | null): string | undefined => entry?.text();
