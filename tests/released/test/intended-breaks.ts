@@ -9,6 +9,8 @@ export const REMOVED_NAMES: readonly RegExp[] = [
   /^@dsys\/paxos (?:MultiPaxos|Cas)Input\.strict$/,
   /^@dsys\/paxos MultiPaxosInput\.allowDistant$/,
   /^@dsys\/pbft PbftCoreOptions\.tolerateLastingFaults$/,
+  / (?:typeof )?(?:NotApplied|OutcomeUnknown|StoreFailure)(?:Code|\.code|\(0\))="prefix-reserved"$/,
+  / (?:typeof )?OutcomeUnknown(?:Code|\.code|\(0\))="(?:conflict|(?:counter|entry|sibling)-limit|prefix-in-use|upgrade-required)"$/,
 ];
 
 /** The frozen programs that need an upgrade step. It is applied when they are unpacked. */
