@@ -103,10 +103,17 @@ describe('DuckDB', () => {
     expect(groupsToSkip(file, 'custmer', 'c9')).toEqual([]);
   });
 
-  const UUID = '6f1d2c3b-4a59-4687-9876-0123456789ab';
+  test("the README's recipe finds a UUID by its bytes, and refuses its text", async () => {
+    const uuid = '6f1d2c3b-4a59-4687-9876-0123456789ab';
+    const groupsToSkip = printedRecipe();
+    const file = await fileOf(`SELECT '${uuid}'::UUID AS value FROM range(2048)`);
+    expect(groupsToSkip(file, 'value', Buffer.from(uuid.replaceAll('-', ''), 'hex'))).toEqual([]);
+    expect(groupsToSkip(file, 'value', new Uint8Array(16))).toEqual([0]);
+    expect(() => groupsToSkip(file, 'value', uuid)).toThrow('the stored bytes');
+  });
+
   const NOON_MS = Date.UTC(2020, 0, 1, 12);
   test.each([
-    [`'${UUID}'::UUID`, UUID, Buffer.from(UUID.replaceAll('-', ''), 'hex')],
     ['20.00::DECIMAL(9, 2)', 20, 2000],
     ["TIMESTAMP '2020-01-01 12:00:00'", NOON_MS, NOON_MS * 1_000],
     ["TIME '00:00:01'", 1_000, 1_000_000],
