@@ -95,6 +95,23 @@ describe('a strict test cluster', () => {
     await expect(close()).rejects.toThrow('"remove"');
   });
 
+  test('rejects a constant that is stored after original(), but not its copy, a frozen one or a stored record', async () => {
+    const [defaults, frozen] = [{ tags: [] }, Object.freeze({ plan: 'free' })];
+    const adding = (record: (stored: unknown[]) => unknown) => (state: State) => {
+      state.items.push(record(original(state.items)));
+    };
+    const commands = {
+      plain: ({ items }: State) => items.push(defaults),
+      copied: adding((stored) => [structuredClone(defaults), frozen, stored[2]]),
+      shallow: adding(() => ({ ...defaults })),
+    };
+    const { run, db, close } = await strictCluster(commands, {});
+    await run(db.call.plain());
+    await run(db.call.copied());
+    await expect(run(db.call.shallow())).rejects.toThrow(/constant in state.items\[4\].tags .*structuredClone/);
+    await expect(close()).rejects.toThrow('"shallow"');
+  });
+
   test('rejects a read callback that changes the state below format level 7', async () => {
     const { run, db, close } = await strictCluster({}, {}, { maxFormatLevel: 6 });
     await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');

@@ -6,6 +6,7 @@ import { draftOf } from './draft.js';
  *
  * **Only read the result, and do so before you change that part.** A change to it is not undone if the command fails. To
  * change or compare a record that the scan has found, look it up in the state again, because `===` finds the two unequal.
+ * After this call, the state keeps an inserted object instead of a copy, so store a constant as `structuredClone(constant)`.
  *
  * @param part - The state, or a part of it. Any other value is returned as it is.
  * @throws TypeError if the command has already changed the state, because the result might not show that change.

@@ -8,15 +8,30 @@ const NOT_A_NUMBER =
 
 /** Describes the first NaN. Returns null if there is none. */
 export function firstSuspectValue(state: unknown): string | null {
+  const found = valuesIn(state).find(([, value]) => Number.isNaN(value));
+  return found === undefined ? null : `${shortened(found[0])} ${NOT_A_NUMBER}`;
+}
+
+/**
+ * Returns the path of an object that two runs of a command have both stored, or null. Neither run has created such an
+ * object, so it is a constant of the program. Frozen ones do not count, because a transaction always copies them.
+ */
+export function firstSharedObject(state: unknown, otherState: unknown): string | null {
+  const others = new Set(valuesIn(otherState).map(([, value]) => value));
+  const found = valuesIn(state).find(([, value]) => isObject(value) && others.has(value) && Object.isExtensible(value));
+  return found === undefined ? null : shortened(found[0]);
+}
+
+/** Lists the values of a state, breadth first. */
+function valuesIn(state: unknown): [path: string, value: unknown][] {
   const seen = new Set<object>();
   const queue: [path: string, value: unknown][] = [['state', state]];
   for (const [path, value] of queue) {
-    if (Number.isNaN(value)) return `${shortened(path)} ${NOT_A_NUMBER}`;
     if (!isObject(value) || seen.has(value) || !isContainer(value)) continue;
     seen.add(value);
     for (const [step, part] of partsOf(value)) queue.push([path + step, part]);
   }
-  return null;
+  return queue;
 }
 
 const isContainer = (value: object): boolean => ['Object', 'Array', 'Map', 'Set'].includes(builtInClassOf(value) ?? '');
