@@ -49,7 +49,7 @@ export async function listenAsOwner(folder: string, token: string): Promise<Owne
   if (process.platform === 'win32') return listenOnPipe(token);
 
   const file = join(folder, socketName(token));
-  // Releases up to 0.7 cannot probe such a socket, and would therefore never take over from its owner.
+  // The link of `linkedAddress` serves only to connect: a server cannot listen on a path that exists.
   if (process.platform !== 'linux' && isTooLong(file)) return null;
 
   let address: Address | null = null;
