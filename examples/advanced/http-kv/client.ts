@@ -13,8 +13,8 @@ export class Client {
 
   /** `nodes` maps node IDs to client URLs: `{ n1: 'http://127.0.0.1:8001' }`. `https` URLs need `tls`. */
   constructor(nodes: Readonly<Record<string, string>>, tls?: ClientOptions['tls']) {
-    const doors = Object.entries(nodes).map(([id, url]) => [id, `${url}/client`]);
-    this.cluster = openClient({ nodes: Object.fromEntries(doors), timeoutMs: TIMEOUT_MS, ...(tls && { tls }) });
+    const urls = Object.entries(nodes).map(([id, url]) => [id, `${url}/client`]);
+    this.cluster = openClient({ nodes: Object.fromEntries(urls), timeoutMs: TIMEOUT_MS, ...(tls && { tls }) });
   }
 
   async get(key: string): Promise<number | null> {
