@@ -63,12 +63,12 @@ export function tests(overrides: Overrides = {}): ViteUserConfig {
   const results = tiers.some(isSlow) ? 'long' : tiers.includes('built') ? 'test-built' : 'test';
 
   // Packages load the sources of each other: each is compiled once, and kept below `node_modules` of the root.
-  const experimental = { fsModuleCache: true, fsModuleCachePath: keptModules() };
+  const moduleCache = { fsModuleCache: true, fsModuleCachePath: keptModules() };
   const project = (tier: Tier): UserWorkspaceConfig => ({
     plugins: [plainExports],
     resolve: { conditions: ['@dsys/source'] },
     ssr: { resolve: { conditions: ['@dsys/source'] } },
-    test: { ...settingsOf(tier, filter, overrides), experimental },
+    test: { ...settingsOf(tier, filter, overrides), ...moduleCache },
   });
 
   return {
@@ -81,7 +81,7 @@ export function tests(overrides: Overrides = {}): ViteUserConfig {
       passWithNoTests: tiers.every(isSlow) && filter.length === 0,
       reporters: ['default', 'json'],
       outputFile: { json: resolve(`.results/${results}.json`) },
-      experimental,
+      ...moduleCache,
     },
   };
 }

@@ -8,7 +8,7 @@ export default defineConfig({
   entry: { cli: 'src/cli.ts', index: 'src/index.ts' },
   format: 'esm',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   sourcemap: true,
   splitting: true,
   clean: true,

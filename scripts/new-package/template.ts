@@ -49,7 +49,7 @@ function manifest(name: string, description: string): string {
     license: 'MIT',
     type: 'module',
     sideEffects: false,
-    engines: { node: '^20.19 || >=22.12' },
+    engines: { node: '>=26' },
     files: ['dist', 'src'],
     exports: { '.': { '@dsys/source': './src/index.ts', types, default: main }, ...own },
     types,

@@ -54,7 +54,7 @@ async function bundle(name: string, input: BuildOptions) {
     external: ['@dsys/*', 'node:*', 'vitest', 'fast-check'],
     plugins: [inlineManifests],
     banner: { js: '"use strict";' },
-    target: 'es2022',
+    target: 'es2024',
     // Identifiers stay, because `console.log` prints the names of classes.
     minifyWhitespace: true,
     minifySyntax: true,

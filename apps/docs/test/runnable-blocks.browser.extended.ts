@@ -56,7 +56,7 @@ describeWith([CHROMIUM], 'the runnable blocks of the site', () => {
   /** Runs a program on the built packages, and returns the output of each of its blocks. */
   async function outputsInNode(blocks: readonly string[]): Promise<string[]> {
     const source = `console.warn = console.error = console.log;\n${blocks.join(`\n;console.log('${SEPARATOR}');\n`)}`;
-    const { code } = await transform(source, { loader: 'ts', target: 'node20' });
+    const { code } = await transform(source, { loader: 'ts', target: 'node26' });
     const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', code], {
       cwd: project,
       timeout: 120_000,

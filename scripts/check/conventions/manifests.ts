@@ -149,9 +149,9 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
       'add "sideEffects": false, so that bundlers can drop what is not used',
     );
     want(
-      manifest.engines?.['node'] === '^20.19 || >=22.12',
+      manifest.engines?.['node'] === '>=26',
       'does not say which Node it needs',
-      'set engines.node to "^20.19 || >=22.12", where require() of ESM and process.getBuiltinModule work',
+      'set engines.node to ">=26", where require() of ESM and process.getBuiltinModule work',
     );
     want(
       /^0\.\d+\.\d+$/.test(manifest.version ?? ''),

@@ -188,7 +188,7 @@ function readmePrograms(member: Member): ReadmeProgram[] {
 
 async function withoutTypes({ text, language }: ReadmeProgram): Promise<string> {
   if (language !== 'ts') return text;
-  return (await transform(text, { loader: 'ts', format: 'esm', target: 'node20' })).code;
+  return (await transform(text, { loader: 'ts', format: 'esm', target: 'node26' })).code;
 }
 
 function commands({ manifest }: Member): Record<string, string> {

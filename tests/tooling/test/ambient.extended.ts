@@ -50,7 +50,7 @@ function complaints(source: string, surroundings: { lib: string[]; types: string
   const options: ts.CompilerOptions = {
     ...surroundings,
     typeRoots: [join(ROOT, 'node_modules/@types')],
-    target: ts.ScriptTarget.ES2022,
+    target: ts.ScriptTarget.ES2024,
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,
     strict: true,
@@ -93,8 +93,8 @@ function generic(source: string, name: string): string {
         .join(', ')}>`;
 }
 
-const NODE = { lib: ['lib.es2023.d.ts'], types: ['node'] };
-const BROWSER = { lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts', 'lib.dom.d.ts'], types: [] };
+const NODE = { lib: ['lib.es2024.d.ts'], types: ['node'] };
+const BROWSER = { lib: ['lib.es2024.d.ts', 'lib.esnext.disposable.d.ts', 'lib.dom.d.ts'], types: [] };
 
 describe('ambient/universal.d.ts', () => {
   test("agrees with Node's own types", () => {

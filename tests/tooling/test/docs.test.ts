@@ -3,7 +3,7 @@ import { docs } from '../../../scripts/check/docs.js';
 import { type Files, folder, said } from './fixture.js';
 
 const root: Files = {
-  'package.json': { name: 'root', private: true, packageManager: 'pnpm@12.21.0' },
+  'package.json': { name: 'root', private: true, packageManager: 'pnpm@12.31.0' },
   'pnpm-workspace.yaml': 'packages:\n  - apps/*\npmOnFail: ignore\nverifyDepsBeforeRun: false\n',
   'pnpm-lock.yaml': "lockfileVersion: '9.0'\nimporters:\n  .: {}\n  apps/docs: {}\n",
   'turbo.json': { tasks: { site: { cache: false } } },

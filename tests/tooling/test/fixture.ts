@@ -51,7 +51,7 @@ export function library(name: string, more: Files = {}, manifest: object = {}): 
       license: 'MIT',
       type: 'module',
       sideEffects: false,
-      engines: { node: '^20.19 || >=22.12' },
+      engines: { node: '>=26' },
       files: ['dist', 'src'],
       exports: { '.': { '@dsys/source': './src/index.ts', ...built }, ...OWN_MANIFEST },
       types: built.types,

@@ -11,7 +11,7 @@ const root = {
     name: 'root',
     private: true,
     type: 'module',
-    packageManager: 'pnpm@12.21.0',
+    packageManager: 'pnpm@12.31.0',
     devDependencies: { '@typescript/native': '*', tsup: '*', vitest: '*' },
   },
   'pnpm-workspace.yaml': 'packages:\n  - packages/*\n',

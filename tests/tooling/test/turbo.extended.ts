@@ -18,7 +18,7 @@ beforeAll(async () => {
     mkdirSync(dirname(join(root, file)), { recursive: true });
     writeFileSync(join(root, file), text);
   };
-  write('package.json', JSON.stringify({ name: 'root', private: true, packageManager: 'pnpm@12.21.0' }));
+  write('package.json', JSON.stringify({ name: 'root', private: true, packageManager: 'pnpm@12.31.0' }));
   write('pnpm-workspace.yaml', 'packages:\n  - packages/*\n');
   write(
     'pnpm-lock.yaml',

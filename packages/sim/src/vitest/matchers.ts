@@ -22,8 +22,8 @@ export interface SimMatchers<R> {
 }
 
 declare module 'vitest' {
-  // biome-ignore lint/suspicious/noExplicitAny: as vitest declares it.
-  interface Matchers<T = any> extends SimMatchers<T> {}
+  // The type parameters are left out, because they differ between versions of vitest.
+  interface Matchers extends SimMatchers<void> {}
 }
 
 /** A matcher's result. */

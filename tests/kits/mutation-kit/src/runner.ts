@@ -14,17 +14,17 @@ async function main(folder: string): Promise<void> {
   const loaded = new Set<string>();
 
   // The mutants share the compiled form of every file that they leave unchanged.
-  const experimental = { fsModuleCache: true, fsModuleCachePath: mkdtempSync(join(tmpdir(), 'dsys-mutants-')) };
-  process.once('exit', () => rmSync(experimental.fsModuleCachePath, { recursive: true, force: true }));
+  const moduleCache = { fsModuleCache: true, fsModuleCachePath: mkdtempSync(join(tmpdir(), 'dsys-mutants-')) };
+  process.once('exit', () => rmSync(moduleCache.fsModuleCachePath, { recursive: true, force: true }));
 
-  const vitest = await createVitest('test', {
+  const vitest = await createVitest({
     root: folder,
     config: false,
     watch: false,
     reporters: [{}],
     maxWorkers: 2,
     bail: 0,
-    experimental,
+    ...moduleCache,
     projects: mutants.map((mutant) => ({
       root: folder,
       plugins: [mutating(folder, mutant, () => loaded.add(mutant.id))],
@@ -36,7 +36,7 @@ async function main(folder: string): Promise<void> {
         include: [...mutant.killedBy],
         testTimeout: 10_000,
         strictTags: false,
-        experimental,
+        ...moduleCache,
       },
     })),
   });
@@ -67,9 +67,9 @@ function mutating(folder: string, { file, find, replace }: Mutant, onLoaded: () 
   return {
     name: 'mutant',
     enforce: 'pre',
-    configureVitest({ project, experimental_defineCacheKeyGenerator: defineCacheKey }) {
+    configureVitest({ project, defineCacheKeyGenerator }) {
       // Every project calls this. `false` disables the caching of a file (`CacheKeyIdGenerator` in `vitest/node`).
-      defineCacheKey(({ id, environment }) =>
+      defineCacheKeyGenerator(({ id, environment }) =>
         isTarget(id) && environment === project.vite.environments[environment.name] ? false : undefined,
       );
     },

@@ -59,7 +59,7 @@ export const engines = enginesOf([${entries.join()}]);
       outfile,
       format: 'esm',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       conditions: ['@dsys/source'],
       sourcemap: 'inline',
       logLevel: 'silent',

@@ -50,7 +50,7 @@ export async function bundle(
     bundle: true,
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     conditions: ['@dsys/source'],
     ignoreAnnotations: true,
     logLevel: 'error',
