@@ -15,11 +15,11 @@ const NODE_MAJOR = Number.parseInt(process.versions.node, 10);
 /**
  * Short tests end before most optimized code pays off, and V8's background threads took half of a worker's time. These
  * flags make it optimize later and collect garbage less often. Node.js rejects a flag that its V8 lacks, so only the
- * versions that CI tests get them.
+ * version that CI tests gets them.
  */
-const SHORT_TEST_FLAGS = [20, 22, 24, 26].includes(NODE_MAJOR)
+const SHORT_TEST_FLAGS = NODE_MAJOR === 26
   ? [
-      NODE_MAJOR === 20 ? '--interrupt-budget=600000' : '--invocation-count-for-turbofan=30000',
+      '--invocation-count-for-turbofan=30000',
       '--min-semi-space-size=64',
       '--max-semi-space-size=64',
       '--initial-old-space-size=512',

@@ -1,4 +1,4 @@
-/** Vitest finds this file from the root and from every workspace. `vitest.tiers.ts` says which tests it runs. */
+/** Each workspace re-exports this file, because vitest looks in no parent folder. `vitest.tiers.ts` says which tests it runs. */
 import { join } from 'node:path';
 import { tests } from './vitest.base.js';
 

@@ -37,14 +37,14 @@ export function totals(results) {
 
 /** Returns one line per workspace, and one per reason for which tests were skipped. */
 export function summary(results) {
-  const workspaces = groupBy(results, ({ workspace }) => workspace).map(([name, files]) => {
+  const workspaces = [...Map.groupBy(results, ({ workspace }) => workspace)].map(([name, files]) => {
     const skipped = titles(files, 'skipped').length;
     const passed = String(titles(files, 'passed').length).padStart(5);
     return `  ✓ ${name.padEnd(26)}${passed} passed${skipped > 0 ? ` (${skipped} skipped)` : ''}`;
   });
 
   const reasonOf = (title) => MISSING_PROGRAM.exec(title)?.[1] ?? 'other reasons, which `-- --verbose` lists';
-  const reasons = groupBy(titles(results, 'skipped'), reasonOf).map(
+  const reasons = [...Map.groupBy(titles(results, 'skipped'), reasonOf)].map(
     ([reason, tests]) => `• ${tests.length} skipped: ${reason}`,
   );
   return [...workspaces, ...reasons];
@@ -91,8 +91,4 @@ function resultFiles(folder, prefix) {
   if (!existsSync(results)) return [];
   const files = readdirSync(results).filter((file) => file.startsWith(prefix) && file.endsWith('.json'));
   return files.map((file) => join(results, file));
-}
-
-function groupBy(items, keyOf) {
-  return [...new Set(items.map(keyOf))].map((key) => [key, items.filter((item) => keyOf(item) === key)]);
 }

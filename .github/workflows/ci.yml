@@ -21,27 +21,11 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 20
-      # The release rehearsal needs `npm trust`.
-      - run: npm install --global npm@11
+          node-version: 26
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       - name: Tests, checks and a bounded long run
         # As root: a test of full disks mounts a small one.
         run: sudo env "PATH=$PATH" .ci/run
-
-  newer-nodes:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [22, 24, 26]
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: ${{ matrix.node }}
-      - run: npm test
 
   # The commands that a new user types. Tests that need Linux are skipped, with their reason.
   other-systems:
@@ -57,7 +41,7 @@ jobs:
           path: the clone
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 22
+          node-version: 26
       - run: mkdir "my project"
       - run: node "../the clone/scripts/add.mjs" hashring
         working-directory: my project
@@ -70,7 +54,7 @@ jobs:
   # npm trusts this job by the names of this file and of its environment, which scripts/release/registry.ts repeats.
   release:
     if: github.event_name == 'push' && !github.event.repository.fork
-    needs: [everything, newer-nodes]
+    needs: everything
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: npm
@@ -82,10 +66,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0
-      # Trusted publishing needs Node.js 22.14 and npm 11.5.1, or later (https://docs.npmjs.com/trusted-publishers).
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - name: Install the workspace, and check the manifests and changesets
         run: npm run check -- conventions
       # Version 2 of the action needs version 3 of Changesets.
@@ -115,7 +98,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/configure-pages@45bfe0192ca1faeb007ade9deae92b16b8254a0d # v6.0.0
         id: pages
       - run: npm run site -- --base "$BASE_PATH/"

@@ -6,13 +6,13 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { Bundles, HERE, NEWER, newFolder } from '@dsys/machine-kit';
+import { Bundles, HERE, newFolder, OTHER_NODES } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { request } from 'undici';
 import { onTestFinished } from 'vitest';
 
 export const IDS = ['n1', 'n2', 'n3'];
-export const NODES = process.getBuiltinModule('node:sqlite') === undefined ? NEWER : [HERE, ...NEWER];
+export const NODES = [HERE, ...OTHER_NODES];
 
 const ROOT = join(import.meta.dirname, '..');
 let bundles: Bundles | undefined;

@@ -45,8 +45,8 @@ async function clusterOn(node: string) {
   return { dir, start, send, stop: (id: string, signal: NodeJS.Signals) => stops.get(id)!(signal) };
 }
 
-test.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')(
-  'on Node.js 22 or later, all members have equal tables after an added column, a dropped column and a table rebuild',
+test(
+  'all members have equal tables after an added column, a dropped column and a table rebuild',
   { timeout: 300_000 },
   async () => {
     const { dir, start, stop, send } = await clusterOn(NODES[0]!.path);

@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HERE } from '@dsys/machine-kit';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
 import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES, scratch } from './sqlite-cluster.js';
@@ -78,15 +77,7 @@ async function killAndWait(cluster: Cluster, ids: string[]) {
   await cluster.until(() => ids.every((id, i) => cluster.starts(id) > before[i]!));
 }
 
-test('without node:sqlite, the example names the version that it needs', async () => {
-  const flags = NODES.includes(HERE) ? ['--no-experimental-sqlite'] : [];
-  await expect(exec(HERE.path, [...flags, ...argv('advanced/sqlite/main.ts')])).rejects.toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('Node.js 22.13 or later'),
-  });
-});
-
-describe.skipIf(NODES.length === 0 && process.env['DSYS_DEMAND'] !== '1')('on Node.js 22 or later', () => {
+describe('the SQLite example', () => {
   test.each(NODES)('the state machine passes its tests on $name', async ({ path }) => {
     const args = [...argv('test/sqlite-machine.ts'), scratch()];
     const { stdout } = await exec(path, args).catch((error) => expect.fail(error.stdout + error.stderr));

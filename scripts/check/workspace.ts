@@ -169,7 +169,7 @@ export function listFiles(root: string): string[] {
   return filesBelow(root, '').sort();
 }
 
-/** A recursive `readdirSync` would follow the links in `node_modules` from Node.js 22 on, and these have cycles. */
+/** A recursive `readdirSync` would follow the links in `node_modules`, and these have cycles. */
 function filesBelow(root: string, folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
     .filter((entry) => !GENERATED.has(entry.name) && (entry.isDirectory() || entry.isFile()))

@@ -7,7 +7,8 @@
 import { close, openSync, read } from 'node:fs';
 import { promisify } from 'node:util';
 import { refuseNondeterminism } from './determinism.js';
-import { type Database, DatabaseSync, type Row, type Statement, type Value } from './sqlite.js';
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import type { Row, Value } from './sqlite.js';
 
 const CHUNK_BYTES = 2 ** 20;
 /** SQLite's default (https://sqlite.org/c3ref/wal_autocheckpoint.html). */
@@ -20,14 +21,14 @@ const LOCK_BYTES = { start: 2 ** 30, length: 512 };
 
 export class DatabaseFile {
   readonly path: string;
-  readonly db: Database;
+  readonly db: DatabaseSync;
   /**
    * It stays open as long as the database, because closing any descriptor of the file would release SQLite's lock
    * (https://sqlite.org/howtocorrupt.html, section 2.2).
    */
   private readonly descriptor: number;
-  private readonly schemaVersionQuery: Statement;
-  private readonly statements = new Map<string, Statement>();
+  private readonly schemaVersionQuery: StatementSync;
+  private readonly statements = new Map<string, StatementSync>();
   /** The schema version for which `statements` were prepared. */
   private schemaVersion = 0;
   /** The ends of the open streams, oldest first. Only the oldest is being read. */
@@ -50,7 +51,7 @@ export class DatabaseFile {
   }
 
   /** Compiles the first statement of a text. The text must be a constant, because prepared statements are cached. */
-  prepare(text: string): Statement {
+  prepare(text: string): StatementSync {
     // In its first call after a schema change, a statement can return the old number of columns
     // (https://github.com/nodejs/node/pull/64219). Results would then depend on what this member has cached.
     const schemaVersion = Number(this.schemaVersionQuery.all()[0]!['schema_version']);

@@ -2,7 +2,8 @@
  * Makes SQL fail if it calls a function whose result can differ between members (https://sqlite.org/deterministic.html).
  * Redefining the functions, unlike searching the SQL text, also covers defaults, triggers and bound parameters.
  */
-import { type Database, DatabaseSync, type Value } from './sqlite.js';
+import { DatabaseSync } from 'node:sqlite';
+import type { Value } from './sqlite.js';
 
 const RANDOM_OR_CLOCK = ['random', 'randomblob', 'current_date', 'current_time', 'current_timestamp'];
 const CONNECTION_HISTORY = ['changes', 'total_changes', 'last_insert_rowid'];
@@ -11,7 +12,7 @@ const DATE_FUNCTIONS = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 's
 /** A connection that still has the original date functions. */
 const builtIns = new DatabaseSync(':memory:');
 
-export function refuseNondeterminism(db: Database): void {
+export function refuseNondeterminism(db: DatabaseSync): void {
   for (const name of RANDOM_OR_CLOCK) db.function(name, { varargs: true }, () => refuse(name));
   for (const name of CONNECTION_HISTORY) db.function(name, {}, () => refuse(name, 'Use a RETURNING clause.'));
   for (const name of DATE_FUNCTIONS) {

@@ -4,8 +4,6 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-// Ends with a message if this version of Node.js is too old.
-import './sqlite.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const RESTART_DELAY_MS = 2_000;

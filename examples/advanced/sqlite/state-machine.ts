@@ -8,6 +8,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, rmSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { types } from 'node:util';
 import type { Entry, StateMachine } from '@dsys/core';
 import { DatabaseFile } from './database-file.js';
@@ -16,8 +17,6 @@ import { runInTransaction } from './dry-run.js';
 import { type Command, decode, decodeCommand, encode, encodeCommand } from './log-format.js';
 import { type Migration, migrate } from './migrator.js';
 import {
-  type Database,
-  DatabaseSync,
   isDatabaseFailure,
   type Row,
   resultCodeOf,
@@ -51,7 +50,7 @@ export class SqliteMachine implements StateMachine {
   private readonly operations: Operations;
   /** The checksums of the application's operations, by name. */
   private readonly checksums = new Map<string, string>();
-  private readonly lock: Database;
+  private readonly lock: DatabaseSync;
   private readonly folder: string;
   private file: DatabaseFile;
   private fileCount = 0;
@@ -191,7 +190,7 @@ function isLocalFailure(error: unknown): boolean {
 }
 
 /** Keeps a second start from deleting a running member's database. The lock ends with its process, even in a crash. */
-function lockDirectory(dir: string): Database {
+function lockDirectory(dir: string): DatabaseSync {
   mkdirSync(dir, { recursive: true });
   const lock = new DatabaseSync(join(dir, 'lock'));
   try {

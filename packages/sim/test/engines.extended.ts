@@ -1,7 +1,7 @@
-/** The same seeds in other engines: a newer Node where there is one, and Debian's Chromium. */
+/** The same seeds in other engines: another Node where there is one, and Debian's Chromium. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { bundleForBrowser, CHROMIUM, NEWER, openBrowser, testWith } from '@dsys/machine-kit';
+import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, testWith } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { OWN_ERRORS } from './run-endings.js';
 
@@ -20,10 +20,10 @@ describe('traces agree', () => {
     expect(run(process.execPath)).toEqual(frozen);
   });
 
-  // If a newer Node.js is required but missing, the test fails instead of being skipped.
-  test.skipIf(NEWER.length === 0 && !isDemanded)('in a newer Node', () => {
-    expect(NEWER).not.toEqual([]);
-    for (const { name, path } of NEWER) expect(run(path), name).toEqual(frozen);
+  // If another Node.js is required but missing, the test fails instead of being skipped.
+  test.skipIf(OTHER_NODES.length === 0 && !isDemanded)('in another Node', () => {
+    expect(OTHER_NODES).not.toEqual([]);
+    for (const { name, path } of OTHER_NODES) expect(run(path), name).toEqual(frozen);
   });
 
   testWith([CHROMIUM], 'in Chromium', async () => {

@@ -154,6 +154,19 @@ describe('simulated time and randomness', () => {
     for (const value of await onNode(draw, undefined, 2)) expect(first).not.toContain(value);
   });
 
+  test('Temporal.Now reads the simulated clock', async ({ skip }) => {
+    skip(!globalThis.Temporal, 'this build of Node.js has no Temporal');
+    const { Now } = Temporal;
+    const seen = await onNode(async () => [
+      Now.instant().epochMilliseconds - Date.now(),
+      Now.zonedDateTimeISO().epochMilliseconds - Date.now(),
+      Now.plainDateISO('UTC').toString(),
+      Now.plainDateTimeISO('+05:00').toString({ smallestUnit: 'minute' }),
+      Now.plainTimeISO('+05:00').hour,
+    ]);
+    expect(seen).toEqual([0, 0, '2025-01-01', '2025-01-01T05:00', 5]);
+  });
+
   test('code outside the nodes keeps the real globals during and after a run', async () => {
     const globals = () => [setTimeout, clearTimeout, Date, Date.now, fetch, Math.random, process.hrtime.bigint];
     const before = globals();

@@ -294,6 +294,8 @@ describe('the sandbox', () => {
     ['setInterval', () => setInterval(() => undefined, 1)],
     ['setImmediate', () => setImmediate(() => undefined)],
     ['Date.now', () => Date.now()],
+    // Some builds of Node.js have no Temporal.
+    ...(globalThis.Temporal ? [['Temporal.Now.plainDateISO', () => Temporal.Now.plainDateISO()]] : []),
     ['new Date()', () => new Date()],
     ['performance.now', () => performance.now()],
     ['process.hrtime.bigint', () => process.hrtime.bigint()],

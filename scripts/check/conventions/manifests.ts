@@ -151,7 +151,7 @@ export function manifestsAreComplete(repository: Repository): Finding[] {
     want(
       manifest.engines?.['node'] === '>=26',
       'does not say which Node it needs',
-      'set engines.node to ">=26", where require() of ESM and process.getBuiltinModule work',
+      'set engines.node to ">=26", like the other packages',
     );
     want(
       /^0\.\d+\.\d+$/.test(manifest.version ?? ''),

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
 import { extract, outputMismatches } from '../../../scripts/check/snippets/extract.js';
 import { miniatureClone } from './miniature-clone.js';
-import { hasRecentNode, installTool, NEWEST, RUNTIMES, succeed } from './tools.js';
+import { installTool, RUNTIMES, succeed } from './tools.js';
 
 const ADD = join(ROOT, 'scripts/add.mjs');
 const folder = mkdtempSync(join(tmpdir(), 'dsys-add-test-'));
@@ -25,23 +25,22 @@ const MANAGERS = [
   { title: 'Yarn 1', command: 'yarn', tool: 'yarn@1.22.22', frozen: ['install', '--frozen-lockfile'] },
   { title: 'Yarn 4', command: 'yarn', tool: '@yarnpkg/cli-dist@4.19.0', frozen: ['install', '--immutable'] },
   { title: 'Bun', command: 'bun', tool: RUNTIMES.bun, frozen: ['install', '--frozen-lockfile'] },
-  ...(hasRecentNode() ? [{ title: 'npm 12', command: 'npm', tool: 'npm@12.2.3', frozen: ['ci'] }] : []),
+  { title: 'npm 12', command: 'npm', tool: 'npm@12.2.3', frozen: ['ci'] },
 ];
 
 /** Installs a package manager once, and returns functions that run programs with it. */
 function useManager({ title, tool }: (typeof MANAGERS)[number]) {
   const home = join(folder, title.replace(' ', '-'));
-  const node = title === 'npm 12' ? NEWEST : HERE;
   const env: Record<string, string> = { CI: '1', NODE_OPTIONS: '', YARN_CACHE_FOLDER: join(home, 'cache') };
   const runIn = (cwd: string, name: string, ...args: string[]) => succeed(name, args, { cwd, env });
   // Yarn 4 has no `node_modules` by default, so programs run through it.
   const runNodeIn = (cwd: string, ...args: string[]) =>
-    title === 'Yarn 4' ? runIn(cwd, 'yarn', 'node', ...args) : runIn(cwd, node.path, ...args);
+    title === 'Yarn 4' ? runIn(cwd, 'yarn', 'node', ...args) : runIn(cwd, HERE.path, ...args);
 
   beforeAll(async () => {
     if (tool === undefined) return;
     if (!existsSync(join(home, 'tool'))) await installTool(join(home, 'tool'), tool);
-    env['PATH'] = [join(home, 'tool/node_modules/.bin'), dirname(node.path), process.env['PATH']].join(delimiter);
+    env['PATH'] = [join(home, 'tool/node_modules/.bin'), dirname(HERE.path), process.env['PATH']].join(delimiter);
     const registry = (await runIn(home, 'npm', 'config', 'get', 'registry')).trim();
     if (title === 'Yarn 4')
       Object.assign(env, { YARN_NPM_REGISTRY_SERVER: registry, YARN_ENABLE_GLOBAL_CACHE: 'false' });

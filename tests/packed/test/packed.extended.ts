@@ -5,7 +5,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CURL, describeWith, HERE, NEWER, type Node } from '@dsys/machine-kit';
+import { CURL, describeWith, HERE } from '@dsys/machine-kit';
 import { build, transform } from 'esbuild';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -49,13 +49,6 @@ test('published packages are found', () => {
   expect(members.length).toBeGreaterThan(0);
 });
 
-test('a newer Node.js version is available', (context) => {
-  // Without one, packages are still tested on the current version. DSYS_DEMAND=1 requires it.
-  if (NEWER.length === 0 && process.env['DSYS_DEMAND'] !== '1')
-    context.skip('tests/kits/machine-kit/src/nodes.ts says how to get one');
-  expect(NEWER).not.toEqual([]);
-});
-
 for (const member of members) {
   describe(member.manifest.name, () => {
     const { name } = member.manifest;
@@ -66,44 +59,42 @@ for (const member of members) {
       project = projects[own(member)]!;
     });
 
-    async function exportsBy(node: Node, file: string, code: string, flags: string[] = []): Promise<unknown> {
+    async function exportsOf(file: string, code: string, flags: string[] = []): Promise<unknown> {
       writeFileSync(join(project.folder, file), code);
-      const ended = await project.run(node.path, ...flags, file);
+      const ended = await project.run(HERE.path, ...flags, file);
       if (ended.status !== 0) throw new Error(ended.output);
       return JSON.parse(ended.stdout);
     }
 
-    const importedBy = (node: Node): Promise<Record<string, Record<string, string>>> =>
-      exportsBy(node, 'import.mjs', importAll(specifiers)) as Promise<Record<string, Record<string, string>>>;
+    const importedExports = (): Promise<Record<string, Record<string, string>>> =>
+      exportsOf('import.mjs', importAll(specifiers)) as Promise<Record<string, Record<string, string>>>;
 
-    for (const node of [HERE, ...NEWER]) {
-      test(`has the same exports through import and require (${node.name})`, async () => {
-        const imported = await importedBy(node);
+      test(`has the same exports through import and require`, async () => {
+        const imported = await importedExports();
         expect(Object.keys(imported)).toEqual(specifiers);
         for (const [specifier, names] of Object.entries(imported)) {
           expect(Object.keys(names), `${specifier} exports something`).not.toEqual([]);
           expect(Object.values(names), specifier).not.toContain('undefined');
         }
-        expect(await exportsBy(node, 'require.cjs', requireAll(specifiers))).toEqual(imported);
+        expect(await exportsOf('require.cjs', requireAll(specifiers))).toEqual(imported);
       });
 
       for (const program of programs) {
-        test(`runs the README program at line ${program.line} (${node.name})`, async () => {
+        test(`runs the README program at line ${program.line}`, async () => {
           const file = `readme-${program.line}.${program.language === 'cjs' ? 'cjs' : 'mjs'}`;
           writeFileSync(join(project.folder, file), await withoutTypes(program));
-          const ended = await project.run(node.path, file);
+          const ended = await project.run(HERE.path, file);
           expect(ended.status, ended.output).toBe(0);
         });
       }
 
       for (const [command, path] of Object.entries(commands(member))) {
-        test(`has a command ${command} that prints help (${node.name})`, async () => {
-          const ended = await project.run(node.path, join('node_modules', name, path), '--help');
+        test(`has a command ${command} that prints help`, async () => {
+          const ended = await project.run(HERE.path, join('node_modules', name, path), '--help');
           expect(ended.status, ended.output).toBe(0);
           expect(ended.stdout).toContain(command);
         });
       }
-    }
 
     const forBrowsers = member.kind === 'library' ? specifiers.filter((specifier) => !isForNode(specifier)) : [];
     if (forBrowsers.length === 0) return;
@@ -133,7 +124,7 @@ for (const member of members) {
       // A separate browser build may omit the exports that need Node.js.
       const hasBrowserBuild = codeExports(member.manifest).some(([, conditions]) => 'browser' in conditions);
       const flags = hasBrowserBuild ? ['--conditions=browser'] : [];
-      const expected = await exportsBy(HERE, 'import.mjs', importAll(forBrowsers), flags);
+      const expected = await exportsOf('import.mjs', importAll(forBrowsers), flags);
       expect(JSON.parse(ended.stdout)).toEqual(Object.values(expected as object));
     });
   });

@@ -1,7 +1,7 @@
 /** Follows the quick start of `@dsys/pbft`: its install line, its `init` command and its program. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HERE, NEWER } from '@dsys/machine-kit';
+import { HERE } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/check/program.js';
@@ -27,9 +27,9 @@ export function pbftQuickStart(project: () => Project): void {
     const cluster = JSON.parse(readFileSync(join(folder, 'cluster.json'), 'utf8'));
     for (const replica of cluster.replicas) replica.address = `127.0.0.1:${await freePort()}`;
     writeFileSync(join(folder, 'cluster.json'), JSON.stringify(cluster));
-    for (const [i, node] of [HERE, NEWER.at(-1) ?? HERE].entries()) {
-      const { status, stdout, output } = await run(node.path, 'counter.mjs');
-      expect([status, stdout], output).toEqual([0, `${i + 1}\n`]);
+    for (const count of [1, 2]) {
+      const { status, stdout, output } = await run(HERE.path, 'counter.mjs');
+      expect([status, stdout], output).toEqual([0, `${count}\n`]);
     }
   });
 }

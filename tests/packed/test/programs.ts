@@ -8,7 +8,7 @@ console.log(JSON.stringify(found));
 ${TOUCH}`;
 }
 
-/** The same by \`require\`, which Node has for ES modules from 20.19. */
+/** The same by \`require\`. */
 export function requireAll(specifiers: readonly string[]): string {
   return `const found = {};
 for (const name of ${JSON.stringify(specifiers)}) found[name] = touch(require(name));

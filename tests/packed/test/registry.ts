@@ -10,7 +10,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { vi } from 'vitest';
-import { installTool, NEWEST } from './tools.js';
+import { installTool } from './tools.js';
 
 /** Listens on a free loopback port, and returns `host:port`. */
 export async function listen(server: Server): Promise<string> {
@@ -70,7 +70,7 @@ async function startVerdaccio(cwd: string) {
   };
   writeFileSync(join(cwd, 'config.yaml'), JSON.stringify(config));
   const args = ['node_modules/verdaccio/bin/verdaccio', '--config', 'config.yaml', '--listen', address];
-  const child = spawn(NEWEST.path, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(process.execPath, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] });
   await vi.waitFor(() => fetch(`http://${address}/-/ping`), { timeout: 120_000, interval: 200 });
   return { child, url: `http://${address}` };
 }

@@ -14,14 +14,13 @@ import { codeExports, listFiles, published, readMembers } from '../../../scripts
 import { toolEnvironment } from '../../../scripts/spawn.mjs';
 import { importAll } from './programs.js';
 import { listen, startRegistry } from './registry.js';
-import { hasRecentNode, succeed } from './tools.js';
+import { succeed } from './tools.js';
 
 const REPOSITORY = 'example/packages';
 const members = published(readMembers(ROOT));
 const names = members.map(({ manifest }) => manifest.name);
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 
-if (hasRecentNode())
   describe('a release', () => {
     const folder = newFolder('dsys-release-');
     const [copy, home, project] = [join(folder, 'copy'), join(folder, 'home'), join(folder, 'project')];

@@ -1,18 +1,6 @@
 /** Programs that only the long tests need. They are installed on demand, to keep them out of the workspace's install. */
 import { mkdirSync } from 'node:fs';
-import { HERE, NEWER, type Node } from '@dsys/machine-kit';
-import { test } from 'vitest';
 import { type ProgramOptions, program } from '../../../scripts/check/program.js';
-
-/** The newest Node.js version that is available. npm 12 and Verdaccio do not run on Node.js 20. */
-export const NEWEST: Node = NEWER.at(-1) ?? HERE;
-
-/** Whether those programs can run. With `DSYS_DEMAND=1`, the skipped test below fails the run. */
-export function hasRecentNode(): boolean {
-  const isRecent = NEWEST !== HERE || Number.parseInt(process.versions.node, 10) >= 24;
-  if (!isRecent) test.skip('needs Node.js 24 or later'); // tests/kits/machine-kit/src/nodes.ts says how to get it.
-  return isRecent;
-}
 
 /** Runs a program and returns its stdout. Throws with its output if it fails. */
 export async function succeed(command: string, args: readonly string[], options: ProgramOptions): Promise<string> {

@@ -32,7 +32,7 @@ let app: Project;
 
 beforeAll(async () => {
   const tarballs = await packAll(members, folder);
-  const wanted = { ours: [...tarballs.keys()], others: { typescript: `~${oldest}.0`, '@types/node': '20.19.25' } };
+  const wanted = { ours: [...tarballs.keys()], others: { typescript: `~${oldest}.0`, '@types/node': '26.6.13' } };
   ({ app } = await install(join(folder, 'projects'), { app: wanted }, tarballs));
 });
 

@@ -1,11 +1,9 @@
 /** The SQLite example starts on the directories that `sqlite-writer.ts` has written. */
-import { HERE, NEWER, newFolder } from '@dsys/machine-kit';
+import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
 import { THREE } from './clusters-0.0.0-beta.js';
 import type { ReleasedData } from './released-data.js';
 import { copyExample, spawnMember } from './sqlite-example.js';
-
-const NODE = process.getBuiltinModule('node:sqlite') === undefined ? NEWER[0] : HERE;
 
 interface Sample {
   readonly name: string;
@@ -19,8 +17,8 @@ interface Sample {
 export function testSqlite(data: ReleasedData, samples: readonly Sample[]): void {
   const { closedLater, dirOf, recorded, unpackCluster } = data;
 
-  describe.skipIf(NODE === undefined)(
-    'the SQLite example (needs Node.js 22.13 or later, also in .tools/node22)',
+  describe(
+    'the SQLite example',
     () => {
       for (const { name, description, addition, exampleOfN1 } of samples) {
         test(`a killed cluster with ${description} has all its rows, and takes a new order`, async () => {
@@ -28,7 +26,7 @@ export function testSqlite(data: ReleasedData, samples: readonly Sample[]): void
           const members = THREE.map((id) => {
             const example = newFolder('released-sqlite-');
             copyExample(example, addition, id === 'n1' ? exampleOfN1 : undefined);
-            return closedLater(spawnMember({ node: NODE!.path, example, id, dir: dirOf(id) }));
+            return closedLater(spawnMember({ node: process.execPath, example, id, dir: dirOf(id) }));
           });
 
           // A migration may add columns. The number of rows must match exactly.

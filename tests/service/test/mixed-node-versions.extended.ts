@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { Bundles, HERE, NEWER, type Node } from '@dsys/machine-kit';
+import { Bundles, HERE, type Node, OTHER_NODES } from '@dsys/machine-kit';
 import { connect } from '@dsys/raft/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { bytesOf, pageViews, visitorsOf } from '../page-views.js';
@@ -10,7 +10,7 @@ import { setup } from './tcp-cluster.js';
 import { IDS } from './virtual-cluster.js';
 
 const PROGRAM = 'page-views-member.ts';
-const NODE_24 = NEWER.find(({ name }) => name === 'Node 24');
+const NODE_24 = OTHER_NODES.find(({ name }) => name === 'Node 24');
 
 async function processes() {
   const { root, members } = await setup();

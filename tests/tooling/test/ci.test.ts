@@ -7,7 +7,6 @@ import { listFiles, readMembers } from '../../../scripts/check/workspace.js';
 import { hasExtendedTests, IGNORED_FOLDERS, isMutationTest } from '../../../vitest.tiers.js';
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
-const script = read('.ci/run');
 const SETUP_MINUTES = 10;
 
 function steps(...flags: string[]): { limit: number; name: string }[] {
@@ -46,9 +45,9 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
   test('runs the fixed steps and one choice from each rotation', () => {
     expect(names().slice(2)).toEqual([
       'npm test',
-      expect.stringMatching(/^newcomer on Node.js 2\d$/),
-      'npm start on Node.js 24',
-      'npm run check on Node.js 24',
+      'newcomer',
+      'npm start',
+      'npm run check',
       'upgrades from the latest release',
       'seeded tests',
       'twin table',
@@ -63,11 +62,6 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
     const shares = names('--all').filter((each) => each.startsWith(name));
     expect(shares.length).toBeGreaterThan(1);
     expect(shares).toEqual(shares.map((_, i) => `${name} ${i + 1}/${shares.length}`));
-  });
-
-  test("runs the checks on the release job's version of Node.js, and with --all also on the oldest", () => {
-    const [, version] = /^ {2}release:.*?node-version: (\d+)/ms.exec(read('.github/workflows/ci.yml'))!;
-    expect(names('--only', 'npm run check')).toEqual([version, 20].map((each) => `npm run check on Node.js ${each}`));
   });
 
   test('with --only, runs the named step whatever the commit', () => {
@@ -112,11 +106,9 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
   });
 });
 
-test('the workflow and .ci/run test the Node.js versions that the manual lists', () => {
-  const page = read('apps/docs/guide/testing.md');
-  const versions = /`\.ci\/run` has run on Node\.js ([^.]+)/.exec(page)![1]!.match(/\d+/g)!;
-  expect(read('.github/workflows/ci.yml')).toContain(`node-version: ${versions[0]}\n`);
-  expect(read('.github/workflows/ci.yml')).toContain(`node: [${versions.slice(1).join(', ')}]`);
-  expect(script).toContain(`OLDEST_NODE=${versions[0]}\n`);
-  expect(script).toContain(`NEWER_NODES='${versions.slice(1).join(' ')}'`);
+test.each(['ci', 'nightly'])('the %s workflow runs on the version of Node.js that the packages require', (name) => {
+  const version = read('.nvmrc').trim();
+  expect(JSON.parse(read('package.json')).engines.node).toBe(`>=${version}`);
+  const used = read(`.github/workflows/${name}.yml`).match(/(?<=node-version: ).*/g);
+  expect(new Set(used)).toEqual(new Set([version]));
 });

@@ -7,7 +7,7 @@ interface Globals {
 
 /**
  * Whether the runtime is Node.js itself. Deno, Bun and Cloudflare Workers emulate its modules, but have their own user
- * agents. Node.js 20 has none, and later versions have `Node.js/MAJOR`
+ * agents. That of Node.js is `Node.js/MAJOR`, unless `--no-experimental-global-navigator` has removed it
  * (https://nodejs.org/api/globals.html#navigatoruseragent).
  */
 export function isNodeJs(): boolean {
@@ -15,7 +15,7 @@ export function isNodeJs(): boolean {
   return process?.getBuiltinModule !== undefined && (navigator?.userAgent ?? 'Node.js').startsWith('Node.js');
 }
 
-/** Loads a Node.js module lazily with `process.getBuiltinModule` (Node.js 20.16), which bundlers leave alone. */
+/** Loads a Node.js module lazily with `process.getBuiltinModule`, which bundlers leave alone. */
 export function nodeModule<M>(name: string): M {
   const found = (globalThis as Globals).process?.getBuiltinModule?.(name);
   if (found === undefined) {

@@ -1,10 +1,11 @@
 /**
- * Keeps a command from depending on its process in the commonest ways. While it runs, `Date` reads the call's time,
- * `Math.random` gives the same numbers on all members, and a call to a service fails it.
+ * Keeps a command from depending on its process in the commonest ways. While it runs, `Date` and `Temporal.Now` read
+ * the call's time, `Math.random` gives the same numbers on all members, and a call to a service fails it.
  *
  * A command is synchronous, so no other code sees the replaced globals.
  */
 import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
+import { withTemporalFollowingDate } from './temporal-now.js';
 
 /** The replicated facts of one call. */
 export interface CallFacts {
@@ -56,7 +57,7 @@ export function runAsCommand<T>(facts: CallFacts, command: (state: unknown) => T
   prototype.constructor = date; // So that `value.constructor === Date` stays true.
   running = current;
   try {
-    const result = command(state);
+    const result = withTemporalFollowingDate(command, state);
     if (current.refusal !== null) throw current.refusal;
     return result;
   } finally {

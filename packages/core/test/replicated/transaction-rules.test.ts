@@ -352,6 +352,25 @@ describe('a command', () => {
     ]);
   });
 
+  test('reads the time of its call from Temporal.Now, which is restored afterwards', ({ skip }) => {
+    skip(!globalThis.Temporal, 'this build of Node.js has no Temporal');
+    const { Now } = Temporal;
+    const seen = call(runnerOf({}), () => [
+      String(Temporal.Now.instant()),
+      String(Temporal.Now.zonedDateTimeISO()),
+      String(Temporal.Now.plainDateTimeISO('Asia/Tokyo')),
+      String(Temporal.Now.plainDateISO('Pacific/Honolulu')),
+      String(Temporal.Now.plainTimeISO('Asia/Tokyo')),
+    ]);
+
+    const instant = Temporal.Instant.fromEpochMilliseconds(FACTS.now);
+    const inZone = (zone: string) => instant.toZonedDateTimeISO(zone);
+    const [tokyo, honolulu] = [inZone('Asia/Tokyo'), inZone('Pacific/Honolulu')];
+    const expected = [instant, inZone(Now.timeZoneId()), tokyo.toPlainDateTime(), honolulu.toPlainDate(), tokyo.toPlainTime()];
+    expect(seen).toEqual(expected.map(String));
+    expect(Temporal.Now).toBe(Now);
+  });
+
   test('gets random numbers that depend only on its index and its cluster', () => {
     const draw = (facts: typeof FACTS) => call(runnerOf({}), () => [Math.random(), Math.random()], facts);
     // They can be stored, so they must not change within a format level.

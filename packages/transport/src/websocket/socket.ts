@@ -8,7 +8,7 @@ interface WebSocketEvent {
 }
 
 /**
- * The subset of the WebSocket API that the transport uses. Browsers, Node.js 22 and later, Deno, Bun and the `ws`
+ * The subset of the WebSocket API that the transport uses. Browsers, Node.js, Deno, Bun and the `ws`
  * package implement it.
  */
 export interface WebSocketLike {

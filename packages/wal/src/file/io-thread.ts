@@ -63,11 +63,6 @@ for (let served = 0; ; served = (served + 1) | 0) {
   Atomics.notify(counters, ${RESULTS});
 }`;
 
-/** `Atomics.waitAsync` is in every supported Node.js version, but not in the types of ES2023. */
-interface AsyncAtomics {
-  waitAsync(array: Int32Array, index: number, value: number): { readonly value: Promise<unknown> };
-}
-
 /** The events in the life of a thread. */
 export interface ThreadHooks {
   onReady(): void;
@@ -130,7 +125,7 @@ export class IoThread implements CallThread {
     this.worker.ref();
 
     // The wait starts before the call does, so it cannot miss the notification.
-    const wait = (Atomics as unknown as AsyncAtomics).waitAsync(counters, RESULTS, Atomics.load(counters, RESULTS));
+    const wait = Atomics.waitAsync(counters, RESULTS, Atomics.load(counters, RESULTS));
     void wait.value.then(this.complete);
     Atomics.add(counters, CALLS, 1);
     Atomics.notify(counters, CALLS);

@@ -9,17 +9,13 @@ import { newFolder } from './scratch.js';
  * Programs may spawn each other by source file name, so bundles keep their `.ts` names and these hooks load them as
  * JavaScript.
  */
-const HOOKS = `
-import { readFileSync } from 'node:fs';
-export const load = (url, context, next) =>
-  url.endsWith('.ts') ? { format: 'module', source: readFileSync(new URL(url)), shortCircuit: true } : next(url, context);`;
-
-/** Node.js 26 warns about `register` (DEP0205), and Node.js 20 lacks its successor. */
 const REGISTER = `
-import Module from 'node:module';
-import { load } from './hooks.mjs';
-if (Module.registerHooks) Module.registerHooks({ load });
-else Module.register('./hooks.mjs', import.meta.url);`;
+import { readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+registerHooks({
+  load: (url, context, next) =>
+    url.endsWith('.ts') ? { format: 'module', source: readFileSync(new URL(url)), shortCircuit: true } : next(url, context),
+});`;
 
 /** CommonJS dependencies load Node.js modules with `require`. */
 const REQUIRE = `import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);`;
@@ -44,7 +40,6 @@ export class Bundles {
       logLevel: 'warning',
     });
 
-    writeFileSync(join(this.folder, 'hooks.mjs'), HOOKS);
     writeFileSync(join(this.folder, 'register.mjs'), REGISTER);
   }
 

@@ -6,7 +6,7 @@ export { backupOf, inChunks } from './chunks.js';
 export { type DiskFault, FaultyDisk } from './disk.js';
 export { APISERVER, type ApiServer, startApiServer } from './kubernetes.js';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.js';
-export { HERE, NEWER, type Node } from './nodes.js';
+export { HERE, type Node, OTHER_NODES } from './nodes.js';
 export * from './programs.js';
 export { Rack } from './rack.js';
 export { newFolder, newScratch } from './scratch.js';

@@ -1,4 +1,4 @@
-/** The base of native iterators. From Node.js 22, it has methods such as `filter` and `take`. */
+/** The base of native iterators, which has methods such as `filter` and `take`. */
 function NativeIterator(): void {
   // It has no fields.
 }

@@ -27,7 +27,6 @@ const CLOSE_TIMEOUT_MS = 1000;
 const PREFACE = 'PRI';
 /**
  * By default, a connection that cancels 1,000 calls in a burst is closed. The dispatcher bounds cancelled work itself.
- * Node.js 20 ignores these options (https://github.com/nodejs/node/pull/54875).
  */
 const RESET_LIMITS = { streamResetBurst: 100_000, streamResetRate: 10_000 };
 /** A resumed TLS session lacks the client's chain, which `OpenConnections` needs. */

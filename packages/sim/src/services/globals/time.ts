@@ -12,8 +12,10 @@ const delayOf = (ms: unknown): number => (Number(ms) >= 1 && Number(ms) < 2 ** 3
 /** @param runStartMs - The reading of the clock when the run started. */
 export function clocksOf(clock: ServiceClock, runStartMs: number): Implementations {
   const processStartMs = clock.now();
+  const dateNow = (): number => EPOCH_MS + clock.wallNow() - runStartMs;
   return {
-    'Date.now': () => EPOCH_MS + clock.wallNow() - runStartMs,
+    'Date.now': dateNow,
+    ...temporalNowOf(dateNow),
     'performance.now': () => clock.now() - processStartMs,
     'process.uptime': () => (clock.now() - processStartMs) / 1000,
     'process.hrtime': ([seconds, nanoseconds]: [number, number] = [0, 0]) => {
@@ -21,6 +23,32 @@ export function clocksOf(clock: ServiceClock, runStartMs: number): Implementatio
       return [Math.floor(ms / 1000), (ms % 1000) * 1e6];
     },
     'process.hrtime.bigint': () => BigInt(clock.now()) * 1_000_000n,
+  };
+}
+
+/** The part of `Temporal` that is needed here. Some runtimes have none. */
+declare const Temporal:
+  | {
+      readonly Now: { timeZoneId(): string };
+      readonly Instant: {
+        fromEpochMilliseconds(ms: number): {
+          toZonedDateTimeISO(zone: unknown): Record<'toPlainDateTime' | 'toPlainDate' | 'toPlainTime', () => unknown>;
+        };
+      };
+    }
+  | undefined;
+
+function temporalNowOf(dateNow: () => number): Implementations {
+  if (typeof Temporal === 'undefined') return {};
+
+  const instant = () => Temporal.Instant.fromEpochMilliseconds(Math.floor(dateNow()));
+  const zoned = (zone: unknown = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  return {
+    'Temporal.Now.instant': instant,
+    'Temporal.Now.zonedDateTimeISO': zoned,
+    'Temporal.Now.plainDateTimeISO': (zone: unknown) => zoned(zone).toPlainDateTime(),
+    'Temporal.Now.plainDateISO': (zone: unknown) => zoned(zone).toPlainDate(),
+    'Temporal.Now.plainTimeISO': (zone: unknown) => zoned(zone).toPlainTime(),
   };
 }
 
