@@ -17,16 +17,17 @@ const NODE_MAJOR = Number.parseInt(process.versions.node, 10);
  * flags make it optimize later and collect garbage less often. Node.js rejects a flag that its V8 lacks, so only the
  * version that CI tests gets them.
  */
-const SHORT_TEST_FLAGS = NODE_MAJOR === 26
-  ? [
-      '--invocation-count-for-turbofan=30000',
-      '--min-semi-space-size=64',
-      '--max-semi-space-size=64',
-      '--initial-old-space-size=512',
-      '--single-threaded-gc',
-      '--no-flush-bytecode',
-    ]
-  : [];
+const SHORT_TEST_FLAGS =
+  NODE_MAJOR === 26
+    ? [
+        '--invocation-count-for-turbofan=30000',
+        '--min-semi-space-size=64',
+        '--max-semi-space-size=64',
+        '--initial-old-space-size=512',
+        '--single-threaded-gc',
+        '--no-flush-bytecode',
+      ]
+    : [];
 
 /**
  * Runs at the end of a module. It turns the exported functions and objects into data properties, and then uses the

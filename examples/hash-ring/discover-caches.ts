@@ -73,7 +73,7 @@ async function report(event: string, ids: string): Promise<void> {
   while (listed().join(' ') !== ids) await sleep(10);
   const before = owners;
   owners = keys.map((key) => pool.owner(key)?.id);
-  for (const end = requests + keys.length; requests < end; ) await sleep(10);
+  for (const end = requests + keys.length; requests < end;) await sleep(10);
   console.log(
     `${event}: the ring has ${ids}, and ${owners.filter((id, i) => id !== before[i]).length} keys have a new owner`,
   );

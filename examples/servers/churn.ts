@@ -51,7 +51,7 @@ export async function churn(
     affected = id;
     await act();
     while (pool.status().nodes.find((node) => node.id === id)?.state !== expected) await sleep(10);
-    for (const end = counts.requests + KEYS; counts.requests < end; ) await sleep(10);
+    for (const end = counts.requests + KEYS; counts.requests < end;) await sleep(10);
     console.log(`${id} ${event}: ${pool.status().up} of ${servers.size} servers up`);
   }
 

@@ -45,55 +45,53 @@ async function clusterOn(node: string) {
   return { dir, start, send, stop: (id: string, signal: NodeJS.Signals) => stops.get(id)!(signal) };
 }
 
-test(
-  'all members have equal tables after an added column, a dropped column and a table rebuild',
-  { timeout: 300_000 },
-  async () => {
-    const { dir, start, stop, send } = await clusterOn(NODES[0]!.path);
-    await Promise.all(IDS.map((id) => start(id, 2)));
-    await send('reader', '/products/tea', { supply: 1e6 });
+test('all members have equal tables after an added column, a dropped column and a table rebuild', {
+  timeout: 300_000,
+}, async () => {
+  const { dir, start, stop, send } = await clusterOn(NODES[0]!.path);
+  await Promise.all(IDS.map((id) => start(id, 2)));
+  await send('reader', '/products/tea', { supply: 1e6 });
 
-    const acknowledged: string[] = [];
-    let isDone = false;
-    const writers = ['reader', 'reader', 'killed', 'emptied'].map(async (member, writer) => {
-      for (let i = 0; !isDone; i++) {
-        await send(member, `/orders/${writer}-${i}`, { product: 'tea', quantity: 1 });
-        acknowledged.push(`${writer}-${i}`);
-        await send('reader', '/products/tea');
-        await sleep(50);
-      }
-    });
-
-    async function moreOrders() {
-      for (const count = acknowledged.length; acknowledged.length < count + 10; ) await sleep(20);
+  const acknowledged: string[] = [];
+  let isDone = false;
+  const writers = ['reader', 'reader', 'killed', 'emptied'].map(async (member, writer) => {
+    for (let i = 0; !isDone; i++) {
+      await send(member, `/orders/${writer}-${i}`, { product: 'tea', quantity: 1 });
+      acknowledged.push(`${writer}-${i}`);
+      await send('reader', '/products/tea');
+      await sleep(50);
     }
+  });
 
-    async function deploy() {
-      await moreOrders();
-      for (const release of [3, 4, 5]) {
-        await stop('killed', 'SIGKILL');
-        await start('killed', release);
-        await moreOrders();
-      }
+  async function moreOrders() {
+    for (const count = acknowledged.length; acknowledged.length < count + 10;) await sleep(20);
+  }
 
-      await stop('emptied', 'SIGTERM');
-      rmSync(join(dir, 'emptied'), { recursive: true });
-      await start('emptied', 5);
+  async function deploy() {
+    await moreOrders();
+    for (const release of [3, 4, 5]) {
       await stop('killed', 'SIGKILL');
-      await start('killed', 5);
+      await start('killed', release);
       await moreOrders();
     }
-    await Promise.all([deploy().finally(() => (isDone = true)), ...writers]);
 
-    const [tables, ...others] = await Promise.all(IDS.map((id) => send(id, '/orders')));
-    for (const other of others) expect(other).toEqual(tables);
-    expect(tables.orders.map(({ id }) => id).sort()).toEqual(acknowledged.sort());
-    expect(tables.products).toEqual([{ id: 'tea', price: 250, supply: 1e6, sold: acknowledged.length }]);
-    expect([...new Set(tables.audit.map(({ product }) => Object.keys(JSON.parse(product)).join()))]).toEqual([
-      'id,supply,sold,legacy',
-      'id,supply,sold,legacy,price',
-      'id,supply,sold,price',
-      'price,id,supply,sold',
-    ]);
-  },
-);
+    await stop('emptied', 'SIGTERM');
+    rmSync(join(dir, 'emptied'), { recursive: true });
+    await start('emptied', 5);
+    await stop('killed', 'SIGKILL');
+    await start('killed', 5);
+    await moreOrders();
+  }
+  await Promise.all([deploy().finally(() => (isDone = true)), ...writers]);
+
+  const [tables, ...others] = await Promise.all(IDS.map((id) => send(id, '/orders')));
+  for (const other of others) expect(other).toEqual(tables);
+  expect(tables.orders.map(({ id }) => id).sort()).toEqual(acknowledged.sort());
+  expect(tables.products).toEqual([{ id: 'tea', price: 250, supply: 1e6, sold: acknowledged.length }]);
+  expect([...new Set(tables.audit.map(({ product }) => Object.keys(JSON.parse(product)).join()))]).toEqual([
+    'id,supply,sold,legacy',
+    'id,supply,sold,legacy,price',
+    'id,supply,sold,price',
+    'price,id,supply,sold',
+  ]);
+});

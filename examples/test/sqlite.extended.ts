@@ -50,7 +50,7 @@ async function underWrites(
 /** Reads a member's whole database. An order that was applied twice would be sold twice. */
 async function ordersOf(cluster: Cluster, member: string) {
   const orders = new Map<string, string>();
-  for (let path = '/orders'; ; ) {
+  for (let path = '/orders'; ;) {
     const { body: page } = await cluster.retry([member], path);
     if (page.length === 0) break;
     for (const { id, note, placedAt } of page) {

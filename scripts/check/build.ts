@@ -36,7 +36,7 @@ export async function buildPackages(root: string): Promise<{ failed: string[]; o
 /** Returns the named packages and all their direct and transitive dependents. */
 export function withDependents(names: readonly string[], members: readonly Member[]): string[] {
   const all = new Set(names);
-  for (let before = 0; before !== all.size; ) {
+  for (let before = 0; before !== all.size;) {
     before = all.size;
     for (const { kind, manifest } of members) {
       const needs = Object.keys(runtimeDependencies(manifest));

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { xxh64 } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LineHasher } from '../src/shared/line-hasher.js';
 import { LineReader } from '../src/shared/lines.js';
@@ -33,7 +33,7 @@ test('the hashes are those of the lines that a reader returns, for any text and 
   const unit = fc.constantFrom('a', 'é', 'x'.repeat(31), ' ', '\t', '\0', '\ufeff', '\r', '\n', '\n', '\r\n');
   const anyChunk = fc.string({ unit, minLength: 1, maxLength: 40, size: 'max' }).map((text) => Buffer.from(text));
   await fc.assert(
-    fc.asyncProperty(fc.array(anyChunk), async (chunks) => {
+    fc.property(fc.array(anyChunk), async (chunks) => {
       const expected: bigint[] = [];
       for await (const lines of new LineReader('keys.txt').read(Readable.from(chunks))) {
         expected.push(...lines.map((line) => xxh64(line)));

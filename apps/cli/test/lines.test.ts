@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LineReader } from '../src/shared/lines.js';
 
@@ -16,7 +16,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 test('lines are intact for any chunk boundaries', async () => {
   const line = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '\t', ' ', '\0'), maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(line),
       fc.array(fc.nat(20)),
       fc.constantFrom('\n', '\r\n'),
@@ -52,7 +52,7 @@ test('a text in one chunk gives the same lines as byte by byte, where no key tak
     '\xef\xbb\xbf',
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(piece, { maxLength: 40, size: 'max' }), async (pieces) => {
+    fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), async (pieces) => {
       const text = bytes(pieces.join(''));
       const [whole, single] = [new LineReader('keys.txt'), new LineReader('keys.txt')];
       const singleBytes = Array.from(text, (byte) => Uint8Array.of(byte));

@@ -1,6 +1,6 @@
 import { Ring } from '@dsys/hashring';
 import { twemproxy } from '@dsys/hashring/compat';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { dsys, file } from './dsys.js';
 
@@ -194,7 +194,7 @@ test('garbled text never causes an internal error', async () => {
     '\ud83d\udd11',
   ];
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...pieces), { maxLength: 14 }), async (text) => {
+    fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 14 }), async (text) => {
       const list = file('garbled', text.join(''));
       const { code, err } = await dsys(['ring', 'ownership', '--points', '1', '--nodes', list]);
       expect([0, 3], err).toContain(code);

@@ -85,7 +85,7 @@ test("a service survives the primary's kill -9, a restart, a deleted directory a
   const cluster = save('cluster.json', JSON.stringify({ name: 'users', replicas, ...shared }));
   await Promise.all(IDS.map((id) => start(cluster, id)));
   const db = await open(cluster);
-  for (let size = 0; size < RECORDS; ) size = await db.call.add(RECORDS_PER_CALL);
+  for (let size = 0; size < RECORDS;) size = await db.call.add(RECORDS_PER_CALL);
 
   await kill('acme');
   expect(await db.call.add(1)).toBe(RECORDS + 1);

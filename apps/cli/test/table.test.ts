@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { count } from '../src/shared/table.js';
 import { dsys } from './dsys.js';
 
-test('numbers are grouped as in the locale en-US', () => {
+test('numbers are grouped as in the locale en-US', async () => {
   const number = fc.oneof(fc.nat(20_000), fc.maxSafeInteger(), fc.double({ min: 0.5 }));
-  fc.assert(fc.property(number, (n) => count(n) === n.toLocaleString('en-US')));
+  await fc.assert(fc.property(number, (n) => count(n) === n.toLocaleString('en-US')));
 });
 
 test('a wide character takes two columns of a table', async () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readAction, readOptions } from '../demos/hashring/state.js';
 import { emptyHistory, goTo, type History, record } from '../demos/kit/history.js';
@@ -22,9 +22,9 @@ const runOf = (history: History<string>): Run<{ seed: number }, string> => ({
 const linkOf = (json: unknown): string => Buffer.from(JSON.stringify(json)).toString('base64url');
 
 describe('a link', () => {
-  test('gives back the very run that it was made from, branches and all', () => {
+  test('gives back the very run that it was made from, branches and all', async () => {
     const moves = fc.array(fc.tuple(fc.string(), fc.nat(30)), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(moves, (list) => {
         let history = emptyHistory<string>();
         for (const [action, to] of list) history = record(goTo(history, (to % (history.steps.length + 1)) - 1), action);
@@ -79,8 +79,8 @@ describe('an invalid link is rejected with a message', () => {
     expect(() => decodeRun(link, plain)).toThrow(message);
   });
 
-  test('whatever the bytes, nothing but a RangeError comes out', () => {
-    fc.assert(
+  test('whatever the bytes, nothing but a RangeError comes out', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),

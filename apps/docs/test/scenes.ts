@@ -10,7 +10,7 @@ function walk(scene, begin, next) {
   const demo = demoOf(scene);
   const said = [];
   let stage = begin ?? demo.start(demo.defaults);
-  for (let id = next(stage, null, 0); id !== null; ) {
+  for (let id = next(stage, null, 0); id !== null;) {
     const before = stage;
     stage = demo.step(before, id);
     said.push(demo.narrate(before, id, stage));

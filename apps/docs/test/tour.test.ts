@@ -19,7 +19,7 @@ function firstPlay(scene, speed = 1) {
   play.speed.value = speed;
   const began = Date.now();
   const shown = [];
-  for (play.toggle(); play.isPlaying.value; ) {
+  for (play.toggle(); play.isPlaying.value;) {
     vi.advanceTimersToNextTimer();
     shown.push({ atMs: Date.now() - began, stage: run.state.value, caption: tour.caption.value });
   }

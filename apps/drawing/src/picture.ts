@@ -170,7 +170,7 @@ export function moments(order: readonly Pick<Placed, 'from' | 'to'>[], horizon: 
   for (let i = order.length - 1; i >= 0; i--) late[i] = bound = Math.min(bound, order[i]!.to ?? horizon);
 
   const found: number[] = [];
-  for (let i = 0; i < order.length; ) {
+  for (let i = 0; i < order.length;) {
     let end = i + 1;
     // Operations with the same bounds are spread evenly between them.
     while (end < order.length && early[end] === early[i] && late[end] === late[i]) end++;

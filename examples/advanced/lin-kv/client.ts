@@ -30,8 +30,7 @@ export type Changed = Result | 'unknown' | 'failed';
 
 /** `failed`: no node responded in time. */
 export type Found =
-  | { readonly outcome: 'found'; readonly value: Uint8Array }
-  | { readonly outcome: 'missing' | 'failed' };
+  { readonly outcome: 'found'; readonly value: Uint8Array } | { readonly outcome: 'missing' | 'failed' };
 
 /** Routing options for a request. */
 export interface Where {

@@ -22,7 +22,7 @@ async function load(): Promise<{ readonly took: number[]; readonly perSecond: nu
   const begin = performance.now();
   const end = begin + Number(seconds) * 1000;
   const caller = async (): Promise<void> => {
-    for (let since = performance.now(); since < end; ) {
+    for (let since = performance.now(); since < end;) {
       await ask();
       const now = performance.now();
       took.push(now - since);

@@ -5,9 +5,9 @@
  * (https://sqlite.org/wal.html). While checkpoints are disabled, the main file is therefore a consistent snapshot.
  */
 import { close, openSync, read } from 'node:fs';
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { promisify } from 'node:util';
 import { refuseNondeterminism } from './determinism.js';
-import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import type { Row, Value } from './sqlite.js';
 
 const CHUNK_BYTES = 2 ** 20;
@@ -94,7 +94,7 @@ export class DatabaseFile {
       if (earlier === undefined) this.checkpoint();
       await earlier;
 
-      for (let position = 0; position < this.frozenBytes; ) {
+      for (let position = 0; position < this.frozenBytes;) {
         const chunk = await this.readChunk(position);
         position += chunk.length;
         yield chunk;

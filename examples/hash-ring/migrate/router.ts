@@ -69,7 +69,7 @@ export class Router {
   /** Asks the seeds and all known servers for their layouts. It ignores those that fail. */
   refresh(): Promise<void> {
     const askAll = async (): Promise<void> => {
-      for (let asked: Layout | undefined; asked !== this.layout; ) {
+      for (let asked: Layout | undefined; asked !== this.layout;) {
         asked = this.layout;
         const addresses = new Set([...this.options.seeds, ...serversOf(asked).map(({ address }) => address)]);
         await Promise.allSettled([...addresses].map((address) => this.learnFrom(address)));

@@ -9,8 +9,7 @@ const RETRY_MS = 100;
 
 type Outcome = 'commit' | 'abort';
 export type Message =
-  | { readonly type: 'prepare' | 'yes'; readonly tx: string }
-  | { readonly type: Outcome; readonly tx: string };
+  { readonly type: 'prepare' | 'yes'; readonly tx: string } | { readonly type: Outcome; readonly tx: string };
 
 /** A node's state. */
 export interface State {

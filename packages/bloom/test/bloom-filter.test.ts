@@ -1,6 +1,6 @@
 import { hash, xxh64 } from '@dsys/hash';
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { multiplyHigh } from '../src/arithmetic/multiply-high.js';
 import { BloomFilter, type BloomLayout } from '../src/index.js';
@@ -19,14 +19,14 @@ const made = (
 };
 const bytesOf = (filter: BloomFilter): string => Buffer.from(filter.toBytes()).toString('hex');
 
-test('multiplyHigh returns the upper half of the product for every filter size', () => {
+test('multiplyHigh returns the upper half of the product for every filter size', async () => {
   const places = (hash: number, count: number): void => {
     const exact = Number((BigInt(hash) * BigInt(count)) >> 32n);
     if (multiplyHigh(hash, count) !== exact || multiplyHigh(hash | 0, count) !== exact)
       throw new Error(`${hash} of ${count} places`);
   };
   const counts = fc.oneof(fc.integer({ min: 1, max: 2 ** 27 }), fc.constantFrom(1, 2 ** 21, 2 ** 21 + 1, 2 ** 27));
-  holds(fc.property(fc.nat(2 ** 32 - 1), counts, places), 500);
+  await holds(fc.property(fc.nat(2 ** 32 - 1), counts, places), 500);
   // A hash whose product is one short of the next place, which a float64 of more than 53 bits rounds up to.
   const odd = fc.integer({ min: 2 ** 19, max: 2 ** 26 - 1 }).map((half) => 2 * half + 1);
   const shortBy1 = (count: number): void => {
@@ -34,12 +34,12 @@ test('multiplyHigh returns the upper half of the product for every filter size',
     for (let i = 0; i < 5; i++) inverse = Math.imul(inverse, 2 - Math.imul(count, inverse));
     places(-inverse >>> 0, count);
   };
-  holds(fc.property(odd, shortBy1), 500);
+  await holds(fc.property(odd, shortBy1), 500);
 });
 
 describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
-  test('has every key that was added, of every kind', () => {
-    holds(
+  test('has every key that was added, of every kind', async () => {
+    await holds(
       fc.property(fc.array(anyKey, { maxLength: 200 }), (keys) => {
         const filter = made(layout, keys);
         for (const key of keys) expect(filter.has(key)).toBe(true);
@@ -56,8 +56,8 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(wrong).toBeLessThan(300);
   });
 
-  test('does not depend on order, batching or prehashing', () => {
-    holds(
+  test('does not depend on order, batching or prehashing', async () => {
+    await holds(
       fc.property(fc.array(anyKey, { maxLength: 100 }), (keys) => {
         const expected = bytesOf(made(layout, keys));
         const batch = made(layout);
@@ -109,9 +109,9 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(bytesOf(filter)).toBe(bytesOf(made(layout, ['a'])));
   });
 
-  test('merge computes the union, and is commutative, associative and idempotent', () => {
+  test('merge computes the union, and is commutative, associative and idempotent', async () => {
     const some = fc.array(anyKey, { maxLength: 60 });
-    holds(
+    await holds(
       fc.property(some, some, some, (a, b, c) => {
         const of = (...lists: (typeof a)[]): BloomFilter => made(layout, lists.flat());
         const all = bytesOf(of(a, b, c));
@@ -133,13 +133,13 @@ describe.each(LAYOUTS)('a filter in the layout %s', (layout) => {
     expect(a.has('key:0')).toBe(true);
   });
 
-  test('folding equals building the smaller filter directly', () => {
+  test('folding equals building the smaller filter directly', async () => {
     const bitCount = 256 * 60;
     const create = (bits: number): BloomFilter =>
       layout === 'classic'
         ? BloomFilter.create({ layout, bitCount: bits, hashCount: 5 })
         : BloomFilter.create({ layout: 'split-block', bitCount: bits });
-    holds(
+    await holds(
       fc.property(
         fc.array(anyKey, { maxLength: 100 }),
         fc.constantFrom(1, 2, 3, 4, 5, 6, 10, 12, 15, 20, 30, 60),

@@ -2,7 +2,7 @@
  * Deferred hashing is unobservable: a filter that defers keys gives the same results as the `/lean` filter, which does
  * not.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BloomFilter } from '../src/index.js';
 import { BloomFilter as Lean } from '../src/lean.js';
@@ -72,7 +72,7 @@ test('once the words are shared, add takes effect immediately', () => {
 
 const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, i) => `key:${i}`);
 
-test('interleaved filters and mixed key types produce the same bits', { tags: 'extended' }, () => {
+test('interleaved filters and mixed key types produce the same bits', { tags: 'extended' }, async () => {
   const key = fc.oneof(
     fc.nat(300).map((i) => `key:${i}`),
     fc.string({ unit: 'binary', maxLength: 12 }),
@@ -99,7 +99,7 @@ test('interleaved filters and mixed key types produce the same bits', { tags: 'e
       expect(filters.map(bits)).toEqual(direct.map(bits));
     },
   );
-  fc.assert(law, { numRuns: 30, seed: 7 });
+  await fc.assert(law, { numRuns: 30, seed: 7 });
 });
 
 test('add throws immediately for an invalid key', () => {

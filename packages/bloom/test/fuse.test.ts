@@ -1,6 +1,6 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { segmentsFor } from '../src/binary-fuse/peeling.js';
 import { BinaryFuseFilter } from '../src/index.js';
@@ -47,8 +47,8 @@ describe.each(truths)('the fingerprints of xor_singleheader for $n keys', (truth
   });
 });
 
-test('a filter contains keys of every type, regardless of order and duplicates', () => {
-  holds(
+test('a filter contains keys of every type, regardless of order and duplicates', async () => {
+  await holds(
     fc.property(fc.array(anyKey, { maxLength: 300 }), fc.constantFrom(8, 16), (keys, fingerprintBits) => {
       const options = { fingerprintBits } as const;
       const filter = BinaryFuseFilter.build(keys, options);

@@ -1,6 +1,6 @@
 import { hash } from '@dsys/hash';
 import { type KeyBatch, packKeys, withHashKernel } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { BloomFilter } from '../src/index.js';
 import { KERNEL } from '../src/layouts/kernel.bytes.js';
@@ -51,8 +51,8 @@ test.each([
   expect(taking.words.join()).toBe(adding.words.join());
 });
 
-test('sets the very bits that TypeScript sets, in filters of any size, one after the other', () => {
-  holds(
+test('sets the very bits that TypeScript sets, in filters of any size, one after the other', async () => {
+  await holds(
     fc.property(
       fc.integer({ min: 1, max: 900 }),
       fc.integer({ min: 1, max: 5000 }),

@@ -1,6 +1,6 @@
 import { peekEnvelope } from '@dsys/codec';
 import { codecLaws, insideEnvelope } from '@dsys/codec/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RotatingBloomFilter } from '../src/index.js';
 import { withPeriods } from './samples.js';
@@ -63,7 +63,7 @@ describe('advancing', () => {
 });
 
 describe('merging', () => {
-  test('gives the filter of both streams, and leaves the other filter unchanged', () => {
+  test('gives the filter of both streams, and leaves the other filter unchanged', async () => {
     const periods = fc.array(fc.nat(8), { minLength: 1, maxLength: 6 });
     const filled = (events: readonly (readonly [number, string])[]): RotatingBloomFilter => {
       const filter = filterAt(0);
@@ -73,7 +73,7 @@ describe('merging', () => {
       }
       return filter;
     };
-    holds(
+    await holds(
       fc.property(periods, periods, (first, second) => {
         const ours = first.map((period, i) => [period, `a${i}`] as const);
         const theirs = second.map((period, i) => [period, `b${i}`] as const);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BloomFilter, classicRate, planBloomFilter, splitBlockRate } from '../src/index.js';
 import { holds } from './support.js';
@@ -54,9 +54,9 @@ test('auto takes split blocks down to 0.1 %, and classic below', () => {
   expect([0.000_999, 1e-6].map(layout)).toEqual(['classic', 'classic']);
 });
 
-test('a plan meets the requested rate and matches forItems', () => {
+test('a plan meets the requested rate and matches forItems', async () => {
   const rate = fc.double({ min: 1e-9, max: 0.99, noNaN: true });
-  holds(
+  await holds(
     fc.property(
       fc.integer({ min: 1, max: 20_000 }),
       rate,

@@ -1,6 +1,6 @@
 /** Filters that are made of filters: scalable, counting, rotating. */
 import { packKeys } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CountingBloomFilter, RotatingBloomFilter, ScalableBloomFilter } from '../src/index.js';
 import { anyKey, holds, keysOf } from './support.js';
@@ -9,8 +9,8 @@ describe('a scalable filter', () => {
   const create = (): ScalableBloomFilter =>
     ScalableBloomFilter.create({ falsePositiveRate: 0.01, initialCapacity: 100 });
 
-  test('has every key that was added, one by one or in batches, through all its layers', () => {
-    holds(
+  test('has every key that was added, one by one or in batches, through all its layers', async () => {
+    await holds(
       fc.property(fc.array(anyKey, { maxLength: 400 }), (keys) => {
         const filter = ScalableBloomFilter.create({ falsePositiveRate: 0.01, initialCapacity: 5 });
         for (const key of keys) filter.add(key);
@@ -82,8 +82,8 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
     CountingBloomFilter.forItems({ expected: 200, falsePositiveRate: 0.01, counterBits });
   const bytesOf = (filter: CountingBloomFilter): string => Buffer.from(filter.toBytes()).toString('hex');
 
-  test('has what was added and not removed, and after all is removed it is empty', () => {
-    holds(
+  test('has what was added and not removed, and after all is removed it is empty', async () => {
+    await holds(
       fc.property(fc.array(anyKey, { maxLength: 60 }), fc.array(anyKey, { maxLength: 60 }), (stay, go) => {
         const filter = create();
         for (const key of stay) filter.add(key);
@@ -120,8 +120,8 @@ describe.each([4, 8] as const)('a counting filter with counters of %d bits', (co
     expect(filter.saturatedCount()).toBeGreaterThan(0);
   });
 
-  test('merging adds the counts and stops at the maximum', () => {
-    holds(
+  test('merging adds the counts and stops at the maximum', async () => {
+    await holds(
       fc.property(fc.array(fc.nat(20), { maxLength: 50 }), fc.array(fc.nat(20), { maxLength: 50 }), (a, b) => {
         const of = (...lists: number[][]): CountingBloomFilter => {
           const filter = create();
@@ -191,9 +191,9 @@ describe('a rotating filter', () => {
     expect([filter.has('old'), filter.has('young')]).toEqual([false, false]);
   });
 
-  test('has no false negatives within generations − 1 rotations', () => {
+  test('has no false negatives within generations − 1 rotations', async () => {
     const step = fc.oneof(fc.record({ key: anyKey }), fc.constant({ rotate: true as const }));
-    holds(
+    await holds(
       fc.property(fc.array(step, { maxLength: 80 }), fc.integer({ min: 2, max: 4 }), (steps, generations) => {
         const filter = create(generations);
         const recent: (string | number | bigint | Uint8Array)[][] = [[]];

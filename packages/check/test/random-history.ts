@@ -52,7 +52,7 @@ export function correctHistory(
   const events: HistoryEvent[] = [];
   const running = new Map<number, HistoryEvent>();
   let state: unknown = null;
-  for (let started = 0; started < operations || running.size > 0; ) {
+  for (let started = 0; started < operations || running.size > 0;) {
     const process = below(random, processes);
     const event = running.get(process);
     if (event === undefined) {

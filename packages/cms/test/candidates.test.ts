@@ -1,5 +1,5 @@
 import { xxh64Lanes } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Candidate, Candidates } from '../src/top-k/candidates.js';
 import { holds } from './properties.js';
@@ -11,8 +11,8 @@ const hashOf = (key: number): [low: number, high: number] => {
   return [(lanes[0]! & 3) - 2, lanes[1]!].map((lane) => lane | 0) as [number, number];
 };
 
-test('after every insertion, replacement and increase, tracked keys are found and the root is the minimum', () => {
-  holds(
+test('after every insertion, replacement and increase, tracked keys are found and the root is the minimum', async () => {
+  await holds(
     fc.property(
       fc.integer({ min: 1, max: 40 }),
       fc.array(fc.tuple(fc.integer({ min: 0, max: 80 }), fc.integer({ min: 1, max: 9 })), { maxLength: 300 }),
@@ -49,8 +49,8 @@ test('after every insertion, replacement and increase, tracked keys are found an
   );
 });
 
-test('which keys stay does not depend on their order', () => {
-  holds(
+test('which keys stay does not depend on their order', async () => {
+  await holds(
     fc.property(fc.array(fc.integer({ min: 0, max: 5 }), { maxLength: 30 }), (counts) => {
       const all = counts.map((count, key): Candidate => ({ key, count, extra: 0 }));
       const keysOf = (list: readonly Candidate[]): unknown[] =>
@@ -64,11 +64,11 @@ test('which keys stay does not depend on their order', () => {
 
 test.each([1, 2 ** 30, 2 ** 53 - 100])(
   'keys with counts near %i are evicted by count, then by unsigned hash',
-  (base) => {
+  async (base) => {
     const halves = [0, 1, 2 ** 31, 2 ** 32 - 1];
     const entries = halves.flatMap((high) => halves.map((low, i) => ({ low, high, count: base + (i % 2) })));
     const expected = entries.toSorted((a, b) => a.count - b.count || a.high - b.high || a.low - b.low);
-    holds(
+    await holds(
       fc.property(fc.shuffledSubarray(entries, { minLength: entries.length }), (shuffled) => {
         const candidates = new Candidates(entries.length);
         for (const [key, { low, high, count }] of shuffled.entries())

@@ -1,5 +1,5 @@
 /** Calls that must not grow with the whole structure, and that give the same results as the slow way. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CountMinTopK, SpaceSaving, WindowedCountMin } from '../src/index.js';
 import { anyStream, holds } from './properties.js';
@@ -47,10 +47,10 @@ describe('adding to a window', () => {
     expect(total).toHaveBeenCalledTimes(1);
   });
 
-  test('overflows exactly if the total would reach 2^53, whatever came before', () => {
+  test('overflows exactly if the total would reach 2^53, whatever came before', async () => {
     const anyCount = fc.constantFrom(0, 1, 2 ** 51, 2 ** 52 - 1, 2 ** 52, 2 ** 53 - 1);
     const anyAction = fc.constantFrom('add', 'add', 'add', 'advance', 'clear', 'merge', 'reload');
-    holds(
+    await holds(
       fc.property(fc.array(fc.tuple(anyAction, anyCount), { maxLength: 30, size: 'max' }), (steps) => {
         let window = create(3);
         for (const [action, n] of steps) {

@@ -1,5 +1,5 @@
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SpaceSaving } from '../src/index.js';
 import { holds } from './properties.js';
@@ -20,9 +20,9 @@ function expectSameAsOneByOne(top: SpaceSaving, keys: readonly Uint8Array[]): vo
   expect(top.toJSON()).toEqual(expected.toJSON());
 }
 
-test('packed batches of any size give the same list as single keys, also between weighted keys', () => {
+test('packed batches of any size give the same list as single keys, also between weighted keys', async () => {
   const step = fc.record({ length: fc.nat(150), rank: fc.nat(40), weight: fc.nat(30) });
-  holds(
+  await holds(
     fc.property(
       fc.integer({ min: 1, max: 20 }),
       fc.nat(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
 import { anyKey, anyStream, hexOf, holds, trueCounts } from './properties.js';
@@ -15,8 +15,8 @@ const plainOf = (
 };
 
 describe('plain sketches', () => {
-  test('merge is commutative and associative, and the order of keys never matters', () => {
-    holds(
+  test('merge is commutative and associative, and the order of keys never matters', async () => {
+    await holds(
       fc.property(anyShape, anyStream, anyStream, anyStream, (shape, a, b, c) => {
         const of = (stream: readonly (readonly [string, number])[]): CountMinSketch => plainOf(shape, stream);
         const expected = hexOf(of([...c, ...b, ...a].reverse()).toBytes());
@@ -32,8 +32,8 @@ describe('plain sketches', () => {
     );
   });
 
-  test('never underestimate, after any removal, merge or decay', () => {
-    holds(
+  test('never underestimate, after any removal, merge or decay', async () => {
+    await holds(
       fc.property(
         anyShape,
         anyStream,
@@ -59,8 +59,8 @@ describe('plain sketches', () => {
     );
   });
 
-  test('round-trip through bytes for any keys', () => {
-    holds(
+  test('round-trip through bytes for any keys', async () => {
+    await holds(
       fc.property(anyShape, fc.array(anyKey), fc.constantFrom(32, 53), (shape, keys, counterBits) => {
         const sketch = CountMinSketch.create({ ...shape, counterBits: counterBits as 32 | 53 });
         sketch.addMany(keys);
@@ -73,8 +73,8 @@ describe('plain sketches', () => {
 });
 
 describe('conservative sketches', () => {
-  test('never underestimate or exceed a plain sketch, merged or not', () => {
-    holds(
+  test('never underestimate or exceed a plain sketch, merged or not', async () => {
+    await holds(
       fc.property(anyShape, anyStream, anyStream, (shape, a, b) => {
         const of = (stream: readonly (readonly [string, number])[]): ConservativeCountMin => {
           const sketch = ConservativeCountMin.create(shape);
@@ -111,8 +111,8 @@ describe('windows', () => {
     return window;
   };
 
-  test('count what is in the last panes, and nothing that is older', () => {
-    holds(
+  test('count what is in the last panes, and nothing that is older', async () => {
+    await holds(
       fc.property(anyPanes, fc.integer({ min: 1, max: 4 }), (panes, last) => {
         const window = windowOf(panes);
         const recent = panes.filter(([pane]) => pane > window.newest - last).map(([, stream]) => stream);
@@ -127,8 +127,8 @@ describe('windows', () => {
     );
   });
 
-  test('merge is commutative and associative, and bytes round-trip', () => {
-    holds(
+  test('merge is commutative and associative, and bytes round-trip', async () => {
+    await holds(
       fc.property(anyPanes, anyPanes, anyPanes, (a, b, c) => {
         // A window refuses one that is a whole window ahead, until it has followed the clock.
         const merged = (own, other) => {
@@ -153,8 +153,8 @@ describe('dyadic sketches', () => {
     return sketch;
   };
 
-  test('never underestimate a range, including after removals and merges', () => {
-    holds(
+  test('never underestimate a range, including after removals and merges', async () => {
+    await holds(
       fc.property(values, values, fc.integer({ min: 0, max: 255 }), fc.integer({ min: 0, max: 255 }), (a, b, x, y) => {
         const sketch = dyadicOf(a).merge(dyadicOf(b)).merge(dyadicOf(b));
         for (const value of b) sketch.remove(value);
@@ -171,8 +171,8 @@ describe('dyadic sketches', () => {
     );
   });
 
-  test('with a counter for each interval everything is exact', () => {
-    holds(
+  test('with a counter for each interval everything is exact', async () => {
+    await holds(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 15 }), { minLength: 1, maxLength: 40 }),
         fc.double({ min: 0, max: 1, noNaN: true }),
@@ -198,43 +198,46 @@ describe('top-k', () => {
     spaceSaving: () => TopK.spaceSaving({ capacity: 7 }),
     countMin: () => TopK.countMin({ k: 7, width: 12, depth: 3 }),
   };
-  test.each(Object.entries(makers))('%s: bounds hold for tracked and untracked keys, merged or not', (_, make) => {
-    holds(
-      fc.property(anyStream, anyStream, anyStream, (a, b, c) => {
-        const of = (stream: readonly (readonly [string, number])[]): TopK => {
-          const top = make();
-          for (const [key, n] of stream) top.add(key, n);
-          return top;
-        };
-        // Of one kind: `make` makes it.
-        const join = (one: TopK, other: TopK): TopK => one.merge(other as never);
-        const merged = join(join(of(a), of(b)), of(c));
-        for (const [top, truth] of [
-          [of(a), trueCounts(a)],
-          [merged, trueCounts(a, b, c)],
-          [join(of(a), join(of(b), of(c))), trueCounts(a, b, c)],
-        ] as const) {
-          expect(top.total).toBe([...truth.values()].reduce((sum, n) => sum + n, 0));
-          for (const [key, n] of truth) expect(top.count(key).upper).toBeGreaterThanOrEqual(n);
-          for (const { key, estimate, lower, upper } of top.top()) {
-            const n = truth.get(key as string) ?? 0;
-            expect(upper).toBeGreaterThanOrEqual(n);
-            expect(estimate).toBeGreaterThanOrEqual(lower);
-            if (top.algorithm === 'space-saving') {
-              expect(lower).toBeLessThanOrEqual(n);
-              expect(upper - lower).toBeLessThanOrEqual(top.total / 7);
+  test.each(Object.entries(makers))(
+    '%s: bounds hold for tracked and untracked keys, merged or not',
+    async (_, make) => {
+      await holds(
+        fc.property(anyStream, anyStream, anyStream, (a, b, c) => {
+          const of = (stream: readonly (readonly [string, number])[]): TopK => {
+            const top = make();
+            for (const [key, n] of stream) top.add(key, n);
+            return top;
+          };
+          // Of one kind: `make` makes it.
+          const join = (one: TopK, other: TopK): TopK => one.merge(other as never);
+          const merged = join(join(of(a), of(b)), of(c));
+          for (const [top, truth] of [
+            [of(a), trueCounts(a)],
+            [merged, trueCounts(a, b, c)],
+            [join(of(a), join(of(b), of(c))), trueCounts(a, b, c)],
+          ] as const) {
+            expect(top.total).toBe([...truth.values()].reduce((sum, n) => sum + n, 0));
+            for (const [key, n] of truth) expect(top.count(key).upper).toBeGreaterThanOrEqual(n);
+            for (const { key, estimate, lower, upper } of top.top()) {
+              const n = truth.get(key as string) ?? 0;
+              expect(upper).toBeGreaterThanOrEqual(n);
+              expect(estimate).toBeGreaterThanOrEqual(lower);
+              if (top.algorithm === 'space-saving') {
+                expect(lower).toBeLessThanOrEqual(n);
+                expect(upper - lower).toBeLessThanOrEqual(top.total / 7);
+              }
             }
           }
-        }
-        expect(hexOf(join(of(b), of(a)).toBytes())).toBe(hexOf(join(of(a), of(b)).toBytes()));
-        expect(hexOf(TopK.fromBytes(merged.toBytes()).toBytes())).toBe(hexOf(merged.toBytes()));
-        expect(hexOf(merged.clone().toBytes())).toBe(hexOf(merged.toBytes()));
-      }),
-    );
-  });
+          expect(hexOf(join(of(b), of(a)).toBytes())).toBe(hexOf(join(of(a), of(b)).toBytes()));
+          expect(hexOf(TopK.fromBytes(merged.toBytes()).toBytes())).toBe(hexOf(merged.toBytes()));
+          expect(hexOf(merged.clone().toBytes())).toBe(hexOf(merged.toBytes()));
+        }),
+      );
+    },
+  );
 
-  test.each(Object.entries(makers))('%s: keys of every kind come back from bytes', (_, make) => {
-    holds(
+  test.each(Object.entries(makers))('%s: keys of every kind come back from bytes', async (_, make) => {
+    await holds(
       fc.property(fc.array(anyKey, { maxLength: 10 }), (keys) => {
         const top = make();
         top.addMany(keys);

@@ -1,4 +1,4 @@
-import fc, { type IPropertyWithHooks } from 'fast-check';
+import * as fc from 'fast-check';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 3);
 
@@ -9,8 +9,8 @@ export const scale = Number(process.env['DSYS_SCALE'] ?? 1);
  * Checks a property on seeded examples: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
  * replays a failure.
  */
-export function holds<T>(property: IPropertyWithHooks<T>, runs = 100): void {
-  fc.assert(property, { seed, numRuns: runs * scale });
+export async function holds<T>(property: fc.Property<T>, runs = 100): Promise<void> {
+  await fc.assert(property, { seed, numRuns: runs * scale });
 }
 
 /** Keys of every kind, some of which are the same key in another dress. */

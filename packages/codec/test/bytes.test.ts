@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ByteReader,
@@ -17,8 +17,8 @@ import { bytesOf, hex, refusal } from './support.js';
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 describe('bytes', () => {
-  test('byte arrays round-trip with a length prefix, as a view or a copy', () => {
-    fc.assert(
+  test('byte arrays round-trip with a length prefix, as a view or a copy', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (value) => {
         const bytes = bytesOf(writeBytes, value);
         expect(bytes.length).toBe(value.length + (value.length < 128 ? 1 : 2));
@@ -80,13 +80,13 @@ describe('bytes', () => {
 });
 
 describe('strings', () => {
-  test('every well-formed string round-trips, and matches TextEncoder', { tags: 'extended' }, () => {
+  test('every well-formed string round-trips, and matches TextEncoder', { tags: 'extended' }, async () => {
     const anyString = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 50 }),
       fc.string({ unit: 'grapheme', maxLength: 20 }),
       fc.string({ unit: 'binary-ascii', maxLength: 300 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyString, (value) => {
         const bytes = bytesOf(writeString, value);
         expect(readBytes(new ByteReader(bytes), 'id', 2000)).toEqual(utf8(value));

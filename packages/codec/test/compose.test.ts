@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ByteReader,
@@ -36,8 +36,8 @@ const writeNode: Write<Node> = (writer, { id, weight }) => {
 const readNode: Read<Node> = (reader) => ({ id: readId(reader, 'id'), weight: readVarint(reader, 'weight', 1000) });
 
 describe('lists', () => {
-  test('a list round-trips in order with any item reader', () => {
-    fc.assert(
+  test('a list round-trips in order with any item reader', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.maxSafeNat(), { maxLength: 200 }), (items) => {
         const writer = new ByteWriter();
         writeList(writer, items, writeVarint);

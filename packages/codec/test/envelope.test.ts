@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import xxhash from 'xxhash-wasm';
 import { EncodeError, openEnvelope, peekEnvelope, sealEnvelope } from '../src/index.js';
@@ -25,7 +25,7 @@ describe('the bytes', () => {
 
   test('are magic, kind, version, length, payload and the XXH64 of all that, little-endian', async () => {
     const { h64Raw } = await xxhash();
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.stringMatching(/^[a-z0-9-]{1,7}$/),
         fc.integer({ min: 1, max: 255 }),
@@ -169,11 +169,11 @@ describe('peeking', () => {
     expect(peekEnvelope(sealed().subarray(0, 16))).toEqual(head);
   });
 
-  test('returns null for other input, and never throws', () => {
+  test('returns null for other input, and never throws', async () => {
     expect(peekEnvelope(sealed().subarray(0, 15))).toBeNull();
     expect(peekEnvelope(new Uint8Array())).toBeNull();
     expect(peekEnvelope(new Uint8Array(100))).toBeNull();
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => peekEnvelope(bytes) === null));
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => peekEnvelope(bytes) === null));
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ByteReader,
@@ -27,8 +27,13 @@ import {
 } from '../src/index.js';
 import { bytesOf, refusal } from './support.js';
 
-function roundTrips<T>(values: fc.Arbitrary<T>, write: Write<T>, read: Read<T>, byteCount: number): void {
-  fc.assert(
+async function roundTrips<T>(
+  values: fc.Arbitrary<T>,
+  write: Write<T>,
+  read: Read<T>,
+  byteCount: number,
+): Promise<void> {
+  await fc.assert(
     fc.property(values, (value) => {
       const bytes = bytesOf(write, value);
       expect(bytes.length).toBe(byteCount);
@@ -38,15 +43,15 @@ function roundTrips<T>(values: fc.Arbitrary<T>, write: Write<T>, read: Read<T>, 
 }
 
 describe('fixed widths', () => {
-  test('every value in range round-trips with the expected size', () => {
-    roundTrips(fc.integer({ min: 0, max: 0xff }), writeU8, readU8, 1);
-    roundTrips(fc.integer({ min: 0, max: 0xffff }), writeU16, readU16, 2);
-    roundTrips(fc.integer({ min: 0, max: 0xffff_ffff }), writeU32, readU32, 4);
-    roundTrips(fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff }), writeI32, readI32, 4);
-    roundTrips(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), writeU64, readU64, 8);
-    roundTrips(fc.maxSafeNat(), writeU64Number, readU64Number, 8);
-    roundTrips(fc.double(), writeF64, readF64, 8);
-    roundTrips(fc.boolean(), writeBool, readBool, 1);
+  test('every value in range round-trips with the expected size', async () => {
+    await roundTrips(fc.integer({ min: 0, max: 0xff }), writeU8, readU8, 1);
+    await roundTrips(fc.integer({ min: 0, max: 0xffff }), writeU16, readU16, 2);
+    await roundTrips(fc.integer({ min: 0, max: 0xffff_ffff }), writeU32, readU32, 4);
+    await roundTrips(fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff }), writeI32, readI32, 4);
+    await roundTrips(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), writeU64, readU64, 8);
+    await roundTrips(fc.maxSafeNat(), writeU64Number, readU64Number, 8);
+    await roundTrips(fc.double(), writeF64, readF64, 8);
+    await roundTrips(fc.boolean(), writeBool, readBool, 1);
   });
 
   test('numbers are little-endian, as DataView has them', () => {
@@ -64,8 +69,8 @@ describe('fixed widths', () => {
     expect(bytesOf(writeF64, Math.PI)).toEqual(written(8));
   });
 
-  test('bigint, word pair and safe integer share one 8-byte encoding', () => {
-    fc.assert(
+  test('bigint, word pair and safe integer share one 8-byte encoding', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), (value) => {
         const lanes = Uint32Array.of(value >>> 0, Math.floor(value / 2 ** 32));
         const bytes = bytesOf(writeU64, BigInt(value));

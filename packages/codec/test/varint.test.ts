@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ByteReader,
@@ -41,11 +41,11 @@ const bigints = fc.oneof(
 );
 
 describe('varint', () => {
-  test('values round-trip and match LEB128', () => {
+  test('values round-trip and match LEB128', async () => {
     const bytes = hex('80 01 ff ff ff ff ff ff ff 0f');
     expect(bytesOf(writeVarint, 128)).toEqual(bytes.slice(0, 2));
     expect(bytesOf(writeVarint, 2 ** 53 - 1)).toEqual(bytes.slice(2));
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, (value) => {
         expect(bytesOf(writeVarint, value)).toEqual(leb128(BigInt(value)));
         const reader = new ByteReader(leb128(BigInt(value)));
@@ -56,8 +56,8 @@ describe('varint', () => {
     );
   });
 
-  test('a bigint has the same encoding as the equal number, and covers 64 bits', () => {
-    fc.assert(
+  test('a bigint has the same encoding as the equal number, and covers 64 bits', async () => {
+    await fc.assert(
       fc.property(bigints, (value) => {
         expect(bytesOf(writeVarint64, value)).toEqual(leb128(value));
         const reader = new ByteReader(leb128(value));
@@ -68,7 +68,7 @@ describe('varint', () => {
     );
   });
 
-  test('zigzag round-trips every signed safe integer', () => {
+  test('zigzag round-trips every signed safe integer', async () => {
     expect([0, -1, 1, -2, 2, -64, 64].map((n) => [...bytesOf(writeZigzag, n)])).toEqual([
       [0],
       [1],
@@ -79,7 +79,7 @@ describe('varint', () => {
       [128, 1],
     ]);
     expect(bytesOf(writeZigzag, -0)).toEqual(hex('00'));
-    fc.assert(
+    await fc.assert(
       fc.property(integers, (value) => {
         expect(bytesOf(writeZigzag, value)).toEqual(leb128(zigzag(BigInt(value))));
         const reader = new ByteReader(leb128(zigzag(BigInt(value))));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   ByteReader,
@@ -14,8 +14,8 @@ import {
   writeVarint,
 } from '../src/index.js';
 
-test('consecutive messages of any size are intact, for any initial chunk size', () => {
-  fc.assert(
+test('consecutive messages of any size are intact, for any initial chunk size', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.array(fc.uint8Array({ maxLength: 3000 }), { maxLength: 8 }), { maxLength: 20 }),
       fc.constantFrom(0, 1, 7, 256, 100_000),

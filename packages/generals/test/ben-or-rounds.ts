@@ -106,7 +106,7 @@ export function longest(n, { isCommon = false } = {}) {
     open.push(...ways.flatMap((way) => way.map(([, next]) => next)).filter((next) => !choices.has(next)));
   }
   const values = new Map([...choices.keys()].map((name) => [name, 0]));
-  for (let change = 1; change > 1e-9; ) {
+  for (let change = 1; change > 1e-9;) {
     change = 0;
     for (const [name, ways] of choices) {
       if (ways.length === 0) continue;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as hashes from '../src/index.js';
 import { anyText } from './inputs.js';
@@ -17,17 +17,20 @@ describe('lane and bigint variants', () => {
     ['murmur64a', hashes.murmur64a, hashes.murmur64aLanes, 2],
     ['xxh3_128', hashes.xxh3_128, hashes.xxh3_128Lanes, 4],
     ['murmur3_x64_128', hashes.murmur3_x64_128, hashes.murmur3_x64_128Lanes, 4],
-  ] as const)('the lanes of %s are the digits of its bigint in base 2^32, lowest first', (_, whole, byLanes, count) => {
-    fc.assert(
-      fc.property(anyText, seeds, (text, seed) => {
-        byLanes(text, lanes, low(seed), high(seed));
-        expect(asBigInt(count)).toBe(whole(text, seed));
-      }),
-    );
-  });
+  ] as const)(
+    'the lanes of %s are the digits of its bigint in base 2^32, lowest first',
+    async (_, whole, byLanes, count) => {
+      await fc.assert(
+        fc.property(anyText, seeds, (text, seed) => {
+          byLanes(text, lanes, low(seed), high(seed));
+          expect(asBigInt(count)).toBe(whole(text, seed));
+        }),
+      );
+    },
+  );
 
-  test('the lanes of murmur3_x86_128 match its bigint, with a 32-bit seed', () => {
-    fc.assert(
+  test('the lanes of murmur3_x86_128 match its bigint, with a 32-bit seed', async () => {
+    await fc.assert(
       fc.property(anyText, fc.nat(0xffffffff), (text, seed) => {
         hashes.murmur3_x86_128Lanes(text, lanes, seed);
         expect(asBigInt(4)).toBe(hashes.murmur3_x86_128(text, seed));
@@ -38,8 +41,8 @@ describe('lane and bigint variants', () => {
   test.each([
     ['fnv1_64', hashes.fnv1_64, hashes.fnv1_64Lanes],
     ['fnv1a_64', hashes.fnv1a_64, hashes.fnv1a_64Lanes],
-  ] as const)('the lanes of %s match its bigint, for signed and unsigned bytes', (_, whole, byLanes) => {
-    fc.assert(
+  ] as const)('the lanes of %s match its bigint, for signed and unsigned bytes', async (_, whole, byLanes) => {
+    await fc.assert(
       fc.property(anyText, fc.constantFrom('signed', 'unsigned'), (text, sign) => {
         byLanes(text, lanes, sign);
         expect(asBigInt(2)).toBe(whole(text, sign));
@@ -47,8 +50,8 @@ describe('lane and bigint variants', () => {
     );
   });
 
-  test('the lanes of MD5 are its bytes as little-endian words, and the first of them can be had alone', () => {
-    fc.assert(
+  test('the lanes of MD5 are its bytes as little-endian words, and the first of them can be had alone', async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         hashes.md5Lanes(text, lanes);
         const view = new DataView(hashes.md5(text).buffer);
@@ -86,8 +89,8 @@ describe('ranges of bytes', () => {
   const lanes = new Uint32Array(2);
   const expected = new Uint32Array(2);
 
-  test('any range at any offset hashes as a copy of it does', () => {
-    fc.assert(
+  test('any range at any offset hashes as a copy of it does', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
         fc.nat(200),

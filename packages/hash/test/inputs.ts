@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** Reads a file from `vectors`, which holds the output of the reference programs. */
 // biome-ignore lint/suspicious/noExplicitAny: each test knows its file.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { carry, mulHigh, multiply, mulWide, product } from '../src/lanes.js';
 import { borrow } from '../src/xxhash/xxh3-primitives.js';
@@ -13,8 +13,8 @@ const wide = (high: number, low: number): bigint => (unsigned(high) << 32n) | un
 const runs = { numRuns: 5000 };
 
 describe('64-bit arithmetic on lanes', () => {
-  test('carry and borrow are what the 32-bit sum and difference lack', () => {
-    fc.assert(
+  test('carry and borrow are what the 32-bit sum and difference lack', async () => {
+    await fc.assert(
       fc.property(lane, lane, (a, b) => {
         const sum = (a + b) | 0;
         expect((BigInt(carry(a, b, sum)) << 32n) | unsigned(sum)).toBe(unsigned(a) + unsigned(b));
@@ -25,8 +25,8 @@ describe('64-bit arithmetic on lanes', () => {
     );
   });
 
-  test('mulWide is the upper half of a product of 32 bits by 32, mulHigh the upper lane of one of 64 by 64', () => {
-    fc.assert(
+  test('mulWide is the upper half of a product of 32 bits by 32, mulHigh the upper lane of one of 64 by 64', async () => {
+    await fc.assert(
       fc.property(lane, lane, lane, lane, (aHigh, aLow, bHigh, bLow) => {
         expect(unsigned(mulWide(aLow, bLow))).toBe((unsigned(aLow) * unsigned(bLow)) >> 32n);
         const exact = BigInt.asUintN(64, wide(aHigh, aLow) * wide(bHigh, bLow));
@@ -36,8 +36,8 @@ describe('64-bit arithmetic on lanes', () => {
     );
   });
 
-  test('multiply leaves all 128 bits of a product', () => {
-    fc.assert(
+  test('multiply leaves all 128 bits of a product', async () => {
+    await fc.assert(
       fc.property(lane, lane, lane, lane, (aHigh, aLow, bHigh, bLow) => {
         multiply(aHigh, aLow, bHigh, bLow);
         const got = (wide(product[3]!, product[2]!) << 64n) | wide(product[1]!, product[0]!);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { md5 as nobleMd5 } from '@noble/hashes/legacy.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import xxhash, { type XXHashAPI } from 'xxhash-wasm';
 import {
@@ -25,8 +25,8 @@ describe('comparison with other libraries', () => {
     wasm = await xxhash();
   });
 
-  test('xxhash-wasm gives the same XXH64 of any bytes, text and seed', () => {
-    fc.assert(
+  test('xxhash-wasm gives the same XXH64 of any bytes, text and seed', async () => {
+    await fc.assert(
       fc.property(
         bytes,
         fc.string({ unit: 'grapheme', maxLength: 100 }),
@@ -40,8 +40,8 @@ describe('comparison with other libraries', () => {
     );
   });
 
-  test('xxhash-wasm gives the same XXH32 of any bytes, text and seed', () => {
-    fc.assert(
+  test('xxhash-wasm gives the same XXH32 of any bytes, text and seed', async () => {
+    await fc.assert(
       fc.property(bytes, fc.string({ unit: 'grapheme', maxLength: 100 }), fc.nat(0xffffffff), (input, text, seed) => {
         expect(xxh32(input, seed)).toBe(wasm.h32Raw(input, seed));
         expect(xxh32(text, seed)).toBe(wasm.h32(text, seed));
@@ -50,8 +50,8 @@ describe('comparison with other libraries', () => {
     );
   });
 
-  test('@noble/hashes and node:crypto give the same MD5 of any bytes', () => {
-    fc.assert(
+  test('@noble/hashes and node:crypto give the same MD5 of any bytes', async () => {
+    await fc.assert(
       fc.property(bytes, (input) => {
         const ours = Buffer.from(md5(input)).toString('hex');
         expect(ours).toBe(Buffer.from(nobleMd5(input)).toString('hex'));

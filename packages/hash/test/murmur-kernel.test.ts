@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withHashKernel } from '../src/batch/index.js';
 import { type Key, murmur3_x64_128, murmur64a } from '../src/index.js';
 import { murmurKernel } from '../src/murmur/murmur-kernel.js';
 import { anyText } from './inputs.js';
 
-test('WebAssembly and TypeScript agree on any key and any seed, also around the longest key that the module takes', () => {
+test('WebAssembly and TypeScript agree on any key and any seed, also around the longest key that the module takes', async () => {
   const around = fc.integer({ min: 1015, max: 1035 }).map((length) => new Uint8Array(length).fill(length));
   const anyKey: fc.Arbitrary<Key> = fc.oneof(
     anyText,
@@ -19,7 +19,7 @@ test('WebAssembly and TypeScript agree on any key and any seed, also around the 
   const anySeed = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
   const both = (key: Key, seed: bigint) => [murmur64a(key, seed), murmur3_x64_128(key, seed)];
   expect(murmurKernel()).not.toBeNull();
-  fc.assert(
+  await fc.assert(
     fc.property(anyKey, anySeed, (key, seed) => {
       const plain = withHashKernel('typescript', () => {
         expect(murmurKernel()).toBeNull();

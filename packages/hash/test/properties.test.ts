@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import * as hashes from '../src/index.js';
 import { functions, others } from './functions.js';
@@ -18,8 +18,8 @@ test('every function of the package is under test here', () => {
 describe.each(names)('%s', (name) => {
   const of = functions[name]!;
 
-  test('a string hashes as its UTF-8 bytes do', () => {
-    fc.assert(
+  test('a string hashes as its UTF-8 bytes do', async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         expect(of(text)).toBe(of(utf8(text)));
       }),
@@ -51,8 +51,8 @@ describe.each(names)('%s', (name) => {
     }
   });
 
-  test('concatenated and sliced strings hash like flat ones', () => {
-    fc.assert(
+  test('concatenated and sliced strings hash like flat ones', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary-ascii', minLength: 20, maxLength: 60 }), fc.nat(19), (text, at) => {
         const joined = text.slice(0, at) + text.slice(at);
         const cut = `${text}${text}`.slice(text.length);
@@ -61,16 +61,16 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('an integer hashes as its 8 bytes, little-endian, two’s complement', () => {
+  test('an integer hashes as its 8 bytes, little-endian, two’s complement', async () => {
     const bytes = new Uint8Array(8);
     const view = new DataView(bytes.buffer);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (n) => {
         view.setBigInt64(0, BigInt(n), true);
         expect([of(n), of(BigInt(n))]).toEqual([of(bytes), of(bytes)]);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n }), (n) => {
         view.setBigInt64(0, BigInt.asIntN(64, n), true);
         expect(of(n)).toBe(of(bytes));
@@ -78,9 +78,9 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('a number that is no safe integer hashes as its float64, little-endian', () => {
+  test('a number that is no safe integer hashes as its float64, little-endian', async () => {
     const bytes = new Uint8Array(8);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.double({ noNaN: true }), (n) => {
         fc.pre(!Number.isSafeInteger(n));
         new DataView(bytes.buffer).setFloat64(0, n, true);
@@ -89,8 +89,8 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('bytes hash alike wherever they lie in their buffer, and as a Buffer', () => {
-    fc.assert(
+  test('bytes hash alike wherever they lie in their buffer, and as a Buffer', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(9), (bytes, offset) => {
         const room = new Uint8Array(bytes.length + offset + 3).fill(0xa5);
         room.set(bytes, offset);
@@ -100,8 +100,8 @@ describe.each(names)('%s', (name) => {
     );
   });
 
-  test('calls do not affect each other', () => {
-    fc.assert(
+  test('calls do not affect each other', async () => {
+    await fc.assert(
       fc.property(anyText, anyText, fc.uint8Array({ maxLength: 300 }), (a, b, bytes) => {
         const alone = of(a);
         of(b);
@@ -121,9 +121,9 @@ describe.each(names)('%s', (name) => {
 });
 
 // wt6 and hsieh are weak enough to be the same for two keys that differ in one byte.
-test.each(names.filter((name) => name !== 'wt6' && name !== 'hsieh'))('changing one byte changes %s', (name) => {
+test.each(names.filter((name) => name !== 'wt6' && name !== 'hsieh'))('changing one byte changes %s', async (name) => {
   const of = functions[name]!;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 80 }),
       fc.nat(),
@@ -137,8 +137,8 @@ test.each(names.filter((name) => name !== 'wt6' && name !== 'hsieh'))('changing 
   );
 });
 
-test('crc32 continues from a previous CRC', () => {
-  fc.assert(
+test('crc32 continues from a previous CRC', async () => {
+  await fc.assert(
     fc.property(anyText, anyText, (a, b) => {
       const joined = new Uint8Array([...utf8(a), ...utf8(b)]);
       expect(hashes.crc32(b, hashes.crc32(a))).toBe(hashes.crc32(joined));
@@ -146,8 +146,8 @@ test('crc32 continues from a previous CRC', () => {
   );
 });
 
-test('the lower 16 bits of crc16Uncut are crc16', () => {
-  fc.assert(
+test('the lower 16 bits of crc16Uncut are crc16', async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       expect(hashes.crc16Uncut(text) & 0xffff).toBe(hashes.crc16(text));
     }),

@@ -2,7 +2,7 @@
  * Where no program's output reaches (the upper half of signed FNV in 64 bits, the upper half of twemproxy's CRC), ours is
  * held against the definition, computed in the plainest way.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ByteSign, crc16, crc16Uncut, fnv1_64, fnv1a_64, hsieh, xxh3_128 } from '../src/index.js';
 import { fromHex, vectorInput } from './inputs.js';
@@ -10,9 +10,9 @@ import { fromHex, vectorInput } from './inputs.js';
 const bytes = fc.uint8Array({ maxLength: 80 });
 const signed = (byte: number, sign: ByteSign): bigint => BigInt(sign === 'signed' ? (byte << 24) >> 24 : byte);
 
-test('FNV in 64 bits is its definition, for both signs of bytes', () => {
+test('FNV in 64 bits is its definition, for both signs of bytes', async () => {
   const prime = 2n ** 40n + 0x1b3n;
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, fc.constantFrom<ByteSign>('signed', 'unsigned'), (key, sign) => {
       let fnv1 = 0xcbf29ce484222325n;
       let fnv1a = fnv1;
@@ -26,13 +26,13 @@ test('FNV in 64 bits is its definition, for both signs of bytes', () => {
   );
 });
 
-test('crc16Uncut shifts through 32 bits what crc16 shifts through 16', () => {
+test('crc16Uncut shifts through 32 bits what crc16 shifts through 16', async () => {
   const remainderOf = (byte: number): number => {
     let remainder = byte << 8;
     for (let bit = 0; bit < 8; bit++) remainder = remainder & 0x8000 ? (remainder << 1) ^ 0x11021 : remainder << 1;
     return remainder;
   };
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (key) => {
       let register = 0n;
       for (const byte of key) {

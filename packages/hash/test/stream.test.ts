@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { xxh32, xxh64 } from '../src/index.js';
 import { type ByteChunks, createXxh32, createXxh64, xxh32Stream, xxh64Stream } from '../src/stream/index.js';
@@ -19,7 +19,7 @@ async function* generate(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
 describe('hashing a stream', () => {
   test('gives the hash of the concatenation, for any chunking and seed', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uint8Array({ maxLength: 300 }),
         fc.array(fc.nat(300), { maxLength: 8 }),
         fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),

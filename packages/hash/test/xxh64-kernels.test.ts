@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type HashKernel, withHashKernel } from '../src/batch/index.js';
 import { hashedLanes, type Key, xxh64, xxh64Bytes } from '../src/index.js';
@@ -32,7 +32,7 @@ test('both kernels agree on bytes that end near the end of a part, and on a rang
   }
 });
 
-test('both kernels agree on any key and any seed', () => {
+test('both kernels agree on any key and any seed', async () => {
   const anyKey: fc.Arbitrary<Key> = fc.oneof(
     anyText,
     anyText.map((text) => text.repeat(30)),
@@ -41,7 +41,7 @@ test('both kernels agree on any key and any seed', () => {
     fc.bigInt({ min: -(2n ** 63n), max: 2n ** 64n - 1n }),
     fc.uint8Array({ maxLength: 200 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyKey, anySeed, (key, seed) => {
       const [wasm, typescript] = onBoth(() => xxh64(key, seed));
       expect(wasm).toBe(typescript);

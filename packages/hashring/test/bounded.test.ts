@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bounded, type Lease, Ring, type RingNodeObject } from '../src/index.js';
 import { holds, keysOf, nodesOf } from './properties.js';
@@ -14,8 +14,8 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ type: fc.constantFrom('down' as const, 'up' as const), node: fc.nat(7) }) },
 );
 
-test('acquire never exceeds a node’s capacity, and never fails while a node is up', () => {
-  holds(
+test('acquire never exceeds a node’s capacity, and never fails while a node is up', async () => {
+  await holds(
     fc.property(
       nodesOf(1, 8),
       fc.double({ min: 1e-9, max: 4, noNaN: true }),

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { DecodeError } from '@dsys/codec';
 import { type CodecUnderTest, codecLaws, insideEnvelope } from '@dsys/codec/testing';
 import { xxh64 } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Member, Ring, type RingDialect, type RingError, type RingJson } from '../src/index.js';
 import { readRingBytes, ringBytes, type StoredRing } from '../src/ring/ring-bytes.js';
@@ -69,8 +69,8 @@ describe('decoding with a dialect that has few points', () => {
   for (const law of codecLaws(codec)) test(law.name, () => void law.check());
 });
 
-test('a ring round-trips through bytes and JSON without moving any key', () => {
-  holds(
+test('a ring round-trips through bytes and JSON without moving any key', async () => {
+  await holds(
     fc.property(nodesOf(1, 10), anyWeight, (nodes, weight) => {
       const ring = Ring.of(nodes, small).reweight(nodes[0]!.id, weight);
       const keys = keysOf(50);
@@ -86,8 +86,8 @@ test('a ring round-trips through bytes and JSON without moving any key', () => {
   );
 });
 
-test('equal rings have equal bytes and fingerprints, regardless of node order and extra fields', () => {
-  holds(
+test('equal rings have equal bytes and fingerprints, regardless of node order and extra fields', async () => {
+  await holds(
     fc.property(
       nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes))),
       ([nodes, order]) => {

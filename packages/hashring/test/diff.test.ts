@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
 import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
@@ -32,8 +32,8 @@ const anyOptions = fc.record({
 test.each(searches)(
   'a plan agrees with both rings at every position, including range boundaries (%s)',
   { tags: 'extended' },
-  (search) => {
-    holds(
+  async (search) => {
+    await holds(
       fc.property(twoLists, anyOptions, fc.array(fc.nat(CIRCLE - 1)), ([a, b], { replicas, spread }, positions) => {
         const options = { dialect: dialectOf(search), pointsPerNode: 4 };
         const before = Ring.of(a, options);
@@ -55,8 +55,8 @@ test.each(searches)(
   },
 );
 
-test('ranges are in order, apart or different from their neighbours, and add up to what moves', () => {
-  holds(
+test('ranges are in order, apart or different from their neighbours, and add up to what moves', async () => {
+  await holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const before = Ring.of(a, { pointsPerNode: 4, weightUnit: 1 });
       const after = Ring.of(b, { pointsPerNode: 4, weightUnit: 1 });
@@ -76,8 +76,8 @@ test('ranges are in order, apart or different from their neighbours, and add up 
   );
 });
 
-test('every new replica copies its range from an old replica', () => {
-  holds(
+test('every new replica copies its range from an old replica', async () => {
+  await holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(
         Ring.of(a, { pointsPerNode: 4, weightUnit: 1 }),
@@ -120,8 +120,8 @@ test('with one replica, an added node receives all moved keys, in proportion to 
   }
 });
 
-test('a plan round-trips through JSON', { tags: 'extended' }, () => {
-  holds(
+test('a plan round-trips through JSON', { tags: 'extended' }, async () => {
+  await holds(
     fc.property(twoLists, anyOptions, ([a, b], options) => {
       const plan = diff(
         Ring.of(a, { pointsPerNode: 4, weightUnit: 1 }),

@@ -1,5 +1,5 @@
 import { xxh64, xxh64Lanes } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   Jump,
@@ -42,8 +42,8 @@ test('the vectors cover each of the functions', () => {
   expect(new Set(vectors.map(({ algorithm }) => algorithm))).toEqual(new Set(Object.keys(functions)));
 });
 
-test('jump hash follows the paper’s generator: key · 2862933555777941757 + 1, the upper 31 bits', () => {
-  holds(
+test('jump hash follows the paper’s generator: key · 2862933555777941757 + 1, the upper 31 bits', async () => {
+  await holds(
     fc.property(
       fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }),
       fc.integer({ min: 1, max: 2 ** 31 - 1 }),
@@ -64,8 +64,8 @@ test('jump hash follows the paper’s generator: key · 2862933555777941757 + 1,
 });
 
 describe.each(Object.entries(functions))('%s', (_, bucketOf) => {
-  test('adding a bucket leaves a key in place or moves it to the new bucket', () => {
-    holds(
+  test('adding a bucket leaves a key in place or moves it to the new bucket', async () => {
+    await holds(
       fc.property(
         anyHash,
         fc.oneof(fc.integer({ min: 1, max: 70 }), fc.integer({ min: 1, max: 2 ** 31 - 2 })),

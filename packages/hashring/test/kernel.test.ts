@@ -1,5 +1,5 @@
 /** Where WebAssembly is forbidden, the JavaScript loops must build the same tables as the kernel. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { Ring } from '../src/index.js';
 import type { Ties } from '../src/ring/dialect.js';
@@ -57,11 +57,11 @@ test.each([
   ['evenly spread', 0xffff_ffff],
   ['often tied', 0xff00_0000],
   ['crowded', 0xff],
-])('points that are %s give the same table with and without WebAssembly', (_, mask) => {
+])('points that are %s give the same table with and without WebAssembly', async (_, mask) => {
   const anyNode = fc
     .tuple(fc.integer({ min: 1, max: 100 }), fc.nat(1000))
     .map(([count, first]) => hashes(count, first).map((position) => position & mask));
-  holds(
+  await holds(
     fc.property(fc.array(anyNode, { minLength: 1 }), fc.constantFrom<Ties>('id', 'first', 'last'), expectEqualTables),
     200,
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
 import { preferenceList } from '../src/preference.js';
@@ -19,8 +19,8 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
   const options = { dialect, pointsPerNode: 8 };
   const anyRing = (min: number, max: number) => nodesOf(min, max).map((nodes) => Ring.of(nodes, options));
 
-  test('starts with the owner and has min(n, size) distinct nodes', () => {
-    holds(
+  test('starts with the owner and has min(n, size) distinct nodes', async () => {
+    await holds(
       fc.property(anyRing(1, 12), fc.integer({ min: 1, max: 20 }), (ring, n) => {
         for (const key of keys) {
           const list = ring.owners(key, { n });
@@ -31,8 +31,8 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
     );
   });
 
-  test.each([undefined, 'zone'] as const)('for n is a prefix of the list for n + 1, spread: %s', (spread) => {
-    holds(
+  test.each([undefined, 'zone'] as const)('for n is a prefix of the list for n + 1, spread: %s', async (spread) => {
+    await holds(
       fc.property(anyRing(1, 14), fc.array(fc.nat(13), { maxLength: 4 }), (ring, down) => {
         const skip = down.flatMap((i) => ring.members[i]?.id ?? []);
         for (const key of keys.slice(0, 10)) {
@@ -44,8 +44,8 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
     );
   });
 
-  test('lists the successive owners as each node is removed', () => {
-    holds(
+  test('lists the successive owners as each node is removed', async () => {
+    await holds(
       fc.property(anyRing(2, 8), (ring) => {
         for (const key of keys.slice(0, 10)) {
           const list = ring.owners(key, { n: ring.size });
@@ -61,8 +61,8 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
 
   test.each([undefined, 'zone'] as const)(
     'with skipped nodes equals the list of a ring without them, spread: %s',
-    (spread) => {
-      holds(
+    async (spread) => {
+      await holds(
         fc.property(anyRing(2, 12), fc.uniqueArray(fc.nat(11), { maxLength: 6 }), (ring, down) => {
           const gone = down.flatMap((i) => ring.members[i]?.id ?? []).slice(0, ring.size - 1);
           const rest = ring.apply({ remove: gone });
@@ -81,8 +81,8 @@ describe.each(dialects)('the preference list, owner $search', (dialect) => {
     },
   );
 
-  test('spread over zones takes one node of each, then the second of each, and so on, each in the order of the ring', () => {
-    holds(
+  test('spread over zones takes one node of each, then the second of each, and so on, each in the order of the ring', async () => {
+    await holds(
       fc.property(anyRing(1, 14), (ring) => {
         for (const key of keys) {
           const plain = ring.owners(key, { n: ring.size });
@@ -155,9 +155,9 @@ describe('a ring of 100 nodes', () => {
     expect(steps / keys.length).toBeLessThan(maxMeanSteps);
   });
 
-  test('without spread, passes nodes to the predicate in order, and none once it has accepted enough', () => {
+  test('without spread, passes nodes to the predicate in order, and none once it has accepted enough', async () => {
     const cases = fc.tuple(fc.constantFrom(...keys), fc.integer({ min: 1, max: 3 }), fc.array(fc.nat(99)));
-    holds(
+    await holds(
       fc.property(cases, ([key, n, survivors]) => {
         const isUp = (node) => survivors.some((i) => even.nodes[i] === node);
         const order = even.owners(key, { n: 100 });
@@ -170,9 +170,9 @@ describe('a ring of 100 nodes', () => {
     );
   });
 
-  test('with few nodes up gives the list of a complete walk, and passes no node to the predicate twice', () => {
+  test('with few nodes up gives the list of a complete walk, and passes no node to the predicate twice', async () => {
     const cases = fc.tuple(fc.constantFrom(...keys), fc.integer({ min: 1, max: 7 }), fc.array(fc.nat(99)), fc.nat(3));
-    holds(
+    await holds(
       fc.property(cases, ([key, n, survivors, zoneUp]) => {
         const isUp = (node) => node.zone === `z${zoneUp}` || survivors.some((i) => even.nodes[i] === node);
         const walk = even.walk(key);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Ring, type RingDialect } from '../src/index.js';
 import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
@@ -17,24 +17,28 @@ const positional = (search: (typeof searches)[number], nodes: Parameters<typeof 
   return Ring.of(nodes as string[], { dialect, pointsPerNode: 8 });
 };
 
-test.each(searches)('ranges cover the circle without gaps, and change owner exactly where keys do (%s)', (search) => {
-  holds(
-    fc.property(nodesOf(1, 8), (nodes) => {
-      const ring = positional(search, nodes as never);
-      const ranges = ring.ranges();
-      expect(ranges[0]!.start).toBe(0);
-      expect(ranges.at(-1)!.end).toBe(CIRCLE);
-      ranges.forEach(({ start, end, node }, i) => {
-        expect(start).toBeLessThan(end);
-        if (i > 0) expect([start, node === ranges[i - 1]!.node]).toEqual([ranges[i - 1]!.end, false]);
-        for (const position of [start, Math.floor((start + end) / 2), end - 1]) expect(ring.owner(position)).toBe(node);
-      });
-    }),
-  );
-});
+test.each(searches)(
+  'ranges cover the circle without gaps, and change owner exactly where keys do (%s)',
+  async (search) => {
+    await holds(
+      fc.property(nodesOf(1, 8), (nodes) => {
+        const ring = positional(search, nodes as never);
+        const ranges = ring.ranges();
+        expect(ranges[0]!.start).toBe(0);
+        expect(ranges.at(-1)!.end).toBe(CIRCLE);
+        ranges.forEach(({ start, end, node }, i) => {
+          expect(start).toBeLessThan(end);
+          if (i > 0) expect([start, node === ranges[i - 1]!.node]).toEqual([ranges[i - 1]!.end, false]);
+          for (const position of [start, Math.floor((start + end) / 2), end - 1])
+            expect(ring.owner(position)).toBe(node);
+        });
+      }),
+    );
+  },
+);
 
-test.each(searches)('shares add up to 1, and are the lengths of the ranges (%s)', (search) => {
-  holds(
+test.each(searches)('shares add up to 1, and are the lengths of the ranges (%s)', async (search) => {
+  await holds(
     fc.property(nodesOf(1, 8), (nodes) => {
       const ring = Ring.of(nodes, options(search));
       const shares = ring.ownership();
@@ -78,8 +82,8 @@ test('at 100 nodes the default is within 15 % of even: the median of 40 sets of 
   expect(balance[20]).toBeLessThanOrEqual(1.15);
 });
 
-test('preview predicts the effect of a change', () => {
-  holds(
+test('preview predicts the effect of a change', async () => {
+  await holds(
     fc.property(nodesOf(3, 9), anyWeight, (nodes, weight) => {
       const [a, b, c, ...rest] = nodes as [(typeof nodes)[0], (typeof nodes)[0], (typeof nodes)[0], ...typeof nodes];
       const before = Ring.of([a, b, ...rest], { pointsPerNode: 8, weightUnit: 1 });

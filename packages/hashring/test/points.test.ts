@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Search, Ties } from '../src/ring/dialect.js';
 import { mergedTable, type PointTable, runOf, tableOf } from '../src/ring/points.js';
@@ -68,8 +68,8 @@ const contentOf = (table: PointTable) => ({
 });
 
 describe.each(['at-or-above', 'above', 'nearest'] as const)('the search for the point that is %s', (search) => {
-  test.each(['first', 'last'] as const)('matches a linear scan, with ties going to the %s', (ties) => {
-    holds(
+  test.each(['first', 'last'] as const)('matches a linear scan, with ties going to the %s', async (ties) => {
+    await holds(
       fc.property(anyPoints(1), fc.array(anyPosition, { minLength: 1 }), (nodes, keys) => {
         const table = tableFor(nodes, false, ties);
         const points = sorted(nodes, false, ties);
@@ -84,8 +84,8 @@ describe.each(['at-or-above', 'above', 'nearest'] as const)('the search for the 
   });
 });
 
-test('64-bit points with equal upper halves are ordered by their lower halves', () => {
-  holds(
+test('64-bit points with equal upper halves are ordered by their lower halves', async () => {
+  await holds(
     fc.property(anyPoints(2), fc.array(fc.tuple(anyPosition, anyPosition), { minLength: 1 }), (nodes, keys) => {
       const table = tableFor(nodes, true, 'first');
       const points = sorted(nodes, true, 'first');
@@ -120,8 +120,8 @@ test.each([
     }
 });
 
-test('merging points gives the same table as building from scratch', () => {
-  holds(
+test('merging points gives the same table as building from scratch', async () => {
+  await holds(
     fc.property(
       fc.constantFrom<1 | 2>(1, 2).chain((perPoint) => fc.tuple(fc.constant(perPoint === 2), anyPoints(perPoint))),
       fc.constantFrom<Ties>('id', 'first', 'last'),

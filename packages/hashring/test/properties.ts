@@ -1,4 +1,4 @@
-import fc, { type IRawProperty } from 'fast-check';
+import * as fc from 'fast-check';
 import type { RingNodeObject } from '../src/index.js';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 3);
@@ -9,9 +9,7 @@ const scale = Number(process.env['DSYS_SCALE'] ?? 0.25);
  * Checks a property on seeded examples: `DSYS_SEED=7 vitest run test/NAME.test.ts` tries others, and
  * replays a failure.
  */
-export function holds<T>(property: IRawProperty<T, false>, runs?: number): void;
-export function holds<T>(property: IRawProperty<T, true>, runs?: number): Promise<void>;
-export function holds<T>(property: IRawProperty<T>, runs = 100): Promise<void> | void {
+export function holds<T>(property: fc.Property<T>, runs = 100): Promise<void> {
   return fc.assert(property, { seed, numRuns: Math.ceil(runs * scale) });
 }
 

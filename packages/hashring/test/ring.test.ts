@@ -1,5 +1,5 @@
 import { xxh32 } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Ring, type RingNodeObject } from '../src/index.js';
 import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
@@ -62,8 +62,8 @@ describe('the rules of the default dialect', () => {
 describe('key movement', () => {
   const keys = keysOf(400);
 
-  test('adding a node moves keys only to that node', () => {
-    holds(
+  test('adding a node moves keys only to that node', async () => {
+    await holds(
       fc.property(nodesOf(2, 12), (nodes) => {
         const [added, ...rest] = nodes as [RingNodeObject, ...RingNodeObject[]];
         const before = Ring.of(rest, small);
@@ -76,8 +76,8 @@ describe('key movement', () => {
     );
   });
 
-  test('removing a node moves keys only from that node', () => {
-    holds(
+  test('removing a node moves keys only from that node', async () => {
+    await holds(
       fc.property(nodesOf(2, 12), (nodes) => {
         const [gone] = nodes as [RingNodeObject];
         const before = Ring.of(nodes, small);
@@ -91,8 +91,8 @@ describe('key movement', () => {
     );
   });
 
-  test('reweighting a node moves keys only to or from that node', () => {
-    holds(
+  test('reweighting a node moves keys only to or from that node', async () => {
+    await holds(
       fc.property(nodesOf(2, 12), anyWeight, (nodes, weight) => {
         const [changed] = nodes as [RingNodeObject];
         const before = Ring.of(nodes, small);
@@ -107,8 +107,8 @@ describe('key movement', () => {
     );
   });
 
-  test('changing a zone moves no key', () => {
-    holds(
+  test('changing a zone moves no key', async () => {
+    await holds(
       fc.property(nodesOf(1, 12), (nodes) => {
         const moved = nodes.map((node) => ({ ...node, zone: 'elsewhere' }));
         expect(ownersIn(Ring.of(moved, small), keys)).toEqual(ownersIn(Ring.of(nodes, small), keys));
@@ -116,8 +116,8 @@ describe('key movement', () => {
     );
   });
 
-  test('the ring does not depend on the history of changes', () => {
-    holds(
+  test('the ring does not depend on the history of changes', async () => {
+    await holds(
       fc.property(
         nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes), nodesOf(0, 4))),
         ([nodes, order, others]) => {
@@ -136,8 +136,8 @@ describe('key movement', () => {
     );
   });
 
-  test('a combined change equals the same changes applied separately', () => {
-    holds(
+  test('a combined change equals the same changes applied separately', async () => {
+    await holds(
       fc.property(nodesOf(4, 10), anyWeight, (nodes, weight) => {
         const [a, b, c, ...rest] = nodes as [RingNodeObject, RingNodeObject, RingNodeObject, ...RingNodeObject[]];
         const ring = Ring.of([a, b, ...rest], small);
@@ -169,7 +169,7 @@ describe('key movement', () => {
 });
 
 describe('points at one position', () => {
-  test('belong to the node whose id is lower in UTF-8 bytes, however the nodes are listed', () => {
+  test('belong to the node whose id is lower in UTF-8 bytes, however the nodes are listed', async () => {
     // A dialect in which all points collide, so that ties decide everything.
     const { dialect } = Ring.of(['a']);
     const collide = {
@@ -177,7 +177,7 @@ describe('points at one position', () => {
       name: 'collide',
       points: (members: readonly unknown[]) => members.map(() => Uint32Array.of(7)),
     };
-    holds(
+    await holds(
       fc.property(
         fc
           .uniqueArray(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Maglev, Rendezvous, Ring, type RingNodeObject } from '../src/index.js';
 import { filledTable } from '../src/strategies/maglev-table.js';
@@ -16,8 +16,8 @@ const countsOf = (owners: readonly (string | RingNodeObject)[]): Map<string, num
 };
 
 describe('rendezvous hashing', () => {
-  test('a change of one node moves keys to or from that node alone', () => {
-    holds(
+  test('a change of one node moves keys to or from that node alone', async () => {
+    await holds(
       fc.property(nodesOf(3, 10), anyWeight, (nodes, weight) => {
         const [added, changed, ...rest] = nodes as [RingNodeObject, RingNodeObject, ...RingNodeObject[]];
         const before = Rendezvous.of([changed, ...rest]);
@@ -34,8 +34,8 @@ describe('rendezvous hashing', () => {
     );
   });
 
-  test('the order in which nodes are listed does not matter', () => {
-    holds(
+  test('the order in which nodes are listed does not matter', async () => {
+    await holds(
       fc.property(
         nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes))),
         ([nodes, order]) => {
@@ -45,8 +45,8 @@ describe('rendezvous hashing', () => {
     );
   });
 
-  test('the preference list contains the successive owners as each node is removed', () => {
-    holds(
+  test('the preference list contains the successive owners as each node is removed', async () => {
+    await holds(
       fc.property(nodesOf(2, 7), (nodes) => {
         const all = Rendezvous.of(nodes);
         for (const key of keys.slice(0, 20)) {
@@ -102,8 +102,8 @@ describe('rendezvous hashing', () => {
 });
 
 describe('the logarithm made of + − × ÷', () => {
-  test('is within two units in the last place of Math.log', () => {
-    holds(
+  test('is within two units in the last place of Math.log', async () => {
+    await holds(
       fc.property(
         fc.oneof(
           fc.double({ min: 2 ** -40, max: 1 - 2 ** -40, noNaN: true }),
@@ -147,8 +147,8 @@ describe('Maglev hashing', () => {
     expect(maxOverMean).toBeLessThanOrEqual(1.03);
   });
 
-  test('with weights, each share is within a round or two of its target', () => {
-    holds(
+  test('with weights, each share is within a round or two of its target', async () => {
+    await holds(
       fc.property(nodesOf(1, 12), (nodes) => {
         const maglev = Maglev.of(nodes, { tableSize: 2503 });
         for (const { share, expected, weight } of maglev.ownership().nodes) {
@@ -161,8 +161,8 @@ describe('Maglev hashing', () => {
     );
   });
 
-  test('the order in which nodes are listed does not matter', () => {
-    holds(
+  test('the order in which nodes are listed does not matter', async () => {
+    await holds(
       fc.property(
         nodesOf(1, 10).chain((nodes) => fc.tuple(fc.constant(nodes), shuffled(nodes))),
         ([nodes, order]) => {

@@ -3,7 +3,7 @@
  * not.
  */
 import { hash } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromTransferable, HyperLogLog, joint, toTransferable, UltraLogLog } from '../src/index.js';
 import { HyperLogLog as Lean } from '../src/lean.js';
@@ -55,7 +55,7 @@ test.each(questions)('%s includes deferred keys', (_, ask, expected) => {
   for (const n of [0, 1, 3, 20, 70, 500, 1023, 1024, 1100, 3000]) expect(ask(filled(0, n))).toEqual(expected(n));
 });
 
-test('keys of mixed types are applied in order', () => {
+test('keys of mixed types are applied in order', async () => {
   const key = fc.oneof(
     fc.nat(5000).map((i) => `key:${i}`),
     fc.nat(5000),
@@ -73,7 +73,7 @@ test('keys of mixed types are applied in order', () => {
     }
     expect(stateOf(sketch)).toEqual(stateOf(direct));
   });
-  fc.assert(law, { numRuns: 30, seed: 7 });
+  await fc.assert(law, { numRuns: 30, seed: 7 });
 });
 
 test('add throws immediately for an invalid key, and deferred keys are kept', () => {

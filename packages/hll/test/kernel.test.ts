@@ -1,5 +1,5 @@
 import { withHashKernel } from '@dsys/hash/batch';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { KERNEL } from '../src/hyperloglog/kernel.bytes.js';
 import { HyperLogLog } from '../src/index.js';
@@ -16,7 +16,7 @@ const column = (seed: number, count: number): BigUint64Array => {
 };
 
 describe('WebAssembly and TypeScript raise registers alike, martingale included', () => {
-  test.each([4, 5, 8, 12, 14, 15, 16, 18])('at precision %i', { tags: 'extended' }, (precision) => {
+  test.each([4, 5, 8, 12, 14, 15, 16, 18])('at precision %i', { tags: 'extended' }, async (precision) => {
     const law = fc.property(
       fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1, maxLength: 4 }),
       fc.nat(),
@@ -35,7 +35,7 @@ describe('WebAssembly and TypeScript raise registers alike, martingale included'
         expect(Buffer.compare(wasm.toBytes(), plain.toBytes())).toBe(0);
       },
     );
-    fc.assert(law, { numRuns: 15, seed: precision });
+    await fc.assert(law, { numRuns: 15, seed: precision });
   });
 });
 

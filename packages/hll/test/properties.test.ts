@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
 import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
@@ -72,16 +72,16 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
       return sketch;
     });
 
-  test('merge is commutative', () => {
-    holds(
+  test('merge is commutative', async () => {
+    await holds(
       fc.property(anySketch, anySketch, (a, b) => {
         expect(state(a.clone().merge(b))).toBe(state(b.clone().merge(a)));
       }),
     );
   });
 
-  test('merge is associative', () => {
-    holds(
+  test('merge is associative', async () => {
+    await holds(
       fc.property(anySketch, anySketch, anySketch, (a, b, c) => {
         const left = a.clone().merge(b).merge(c);
         const right = a.clone().merge(b.clone().merge(c));
@@ -90,8 +90,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('merge is idempotent, and with itself, too', () => {
-    holds(
+  test('merge is idempotent, and with itself, too', async () => {
+    await holds(
       fc.property(anySketch, anySketch, (a, b) => {
         const merged = a.clone().merge(b);
         const before = state(merged);
@@ -101,8 +101,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('merging two ranges equals adding both to one sketch', () => {
-    holds(
+  test('merging two ranges equals adding both to one sketch', async () => {
+    await holds(
       fc.property(anyRange, anyRange, fc.constantFrom(...precisions), (r, s, precision) => {
         const [a, b, whole] = [make(precision), make(precision), make(precision)];
         a.addMany(keys(r.from, r.from + r.count));
@@ -114,8 +114,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('order and duplicates do not matter', () => {
-    holds(
+  test('order and duplicates do not matter', async () => {
+    await holds(
       fc.property(anyRange, fc.constantFrom(...precisions), fc.nat(), ({ from, count }, precision, twist) => {
         const [a, b] = [make(precision), make(precision)];
         const elements = keys(from, from + count);
@@ -127,8 +127,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
     );
   });
 
-  test('a sketch round-trips through bytes and continues identically', () => {
-    holds(
+  test('a sketch round-trips through bytes and continues identically', async () => {
+    await holds(
       fc.property(anySketch, anyRange, (sketch, { from, count }) => {
         const again = read(sketch.toBytes());
         expect(state(again)).toBe(state(sketch));
@@ -141,8 +141,8 @@ describe.each(kinds)('$name', ({ make, read, precisions }) => {
 });
 
 describe('sparse and dense', () => {
-  test('a sparse sketch has the same registers as a dense one', () => {
-    holds(
+  test('a sparse sketch has the same registers as a dense one', async () => {
+    await holds(
       fc.property(anyRange, fc.constantFrom(8, 11, 14), ({ from, count }, precision) => {
         const sketch = HyperLogLog.create({ precision });
         const dense = HyperLogLog.create({ precision });
@@ -156,8 +156,8 @@ describe('sparse and dense', () => {
     );
   });
 
-  test('a merged estimate depends on the items alone', () => {
-    holds(
+  test('a merged estimate depends on the items alone', async () => {
+    await holds(
       fc.property(anyRange, anyRange, (r, s) => {
         const [a, b] = [HyperLogLog.create({ precision: 10 }), HyperLogLog.create({ precision: 10 })];
         a.addMany(keys(r.from, r.from + r.count));

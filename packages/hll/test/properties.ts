@@ -1,4 +1,4 @@
-import fc, { type IPropertyWithHooks } from 'fast-check';
+import * as fc from 'fast-check';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 3);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1) * (process.env['DSYS_SCALE'] === undefined ? 1 : 8);
@@ -7,8 +7,8 @@ const scale = Number(process.env['DSYS_SCALE'] ?? 1) * (process.env['DSYS_SCALE'
  * Checks a property on seeded examples; `DSYS_SEED=7 vitest run test/properties.test.ts` tries others, and replays a
  * failure.
  */
-export function holds<T>(property: IPropertyWithHooks<T>, runs = 25): void {
-  fc.assert(property, { seed, numRuns: runs * scale });
+export async function holds<T>(property: fc.Property<T>, runs = 25): Promise<void> {
+  await fc.assert(property, { seed, numRuns: runs * scale });
 }
 
 /** A range of keys [from, from + count): of sizes at which a sketch is exact, sparse or dense. */

@@ -32,7 +32,7 @@ const transactionsSent = (): number =>
   Number(/^dsys_kv_call_duration_seconds_count\{.*method="txn".* (\d+)$/m.exec(kv.metricsText())?.[1] ?? 0);
 
 async function incrementInLoop(): Promise<void> {
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     const entry = await kv.get('counter');
     isDone = await kv.compareAndSet('counter', entry, String((entry?.json<number>() ?? 0) + 1));
   }
@@ -51,7 +51,7 @@ async function closedLoop(call: () => Promise<unknown>, callers: number, seconds
   const took: number[] = [];
   const begin = performance.now();
   const caller = async (): Promise<void> => {
-    for (let since = begin; since < begin + seconds * 1_000; ) {
+    for (let since = begin; since < begin + seconds * 1_000;) {
       await call();
       const now = performance.now();
       took.push(now - since);

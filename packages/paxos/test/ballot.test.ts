@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, DecodeError } from '@dsys/codec';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FAST_BALLOT, recoveryBallot } from '../src/ballot.js';
 import { readBallot, writeBallot } from '../src/codec/ballot.js';
@@ -34,8 +34,8 @@ const ballots = fc.record({
   id: fc.string({ minLength: 1, maxLength: 20 }),
 });
 
-test('a ballot round-trips through its encoding', () => {
-  fc.assert(
+test('a ballot round-trips through its encoding', async () => {
+  await fc.assert(
     fc.property(fc.oneof(ballots, fc.constant(FAST_BALLOT), fc.constant(recoveryBallot('n1'))), (each) => {
       expect(readBallot(new ByteReader(bytesOf(each)), 'ballot')).toEqual(each);
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkQuorums, disjointQuorums, intersects } from '../src/disjoint-quorums.js';
 import { fastQuorumSizes } from '../src/fast-quorums.js';
@@ -79,7 +79,7 @@ describe('two systems', () => {
     expect(disjointQuorums(row, row)).toEqual({ phase1: ['a', 'b', 'c'], phase2: ['d', 'e', 'f'] });
   });
 
-  test('the result matches a brute-force search for 500 pairs of small systems', () => {
+  test('the result matches a brute-force search for 500 pairs of small systems', async () => {
     let missed = 0;
     const isRight = (phase1, phase2) => {
       const found = disjointQuorums(phase1, phase2);
@@ -89,7 +89,7 @@ describe('two systems', () => {
       expect(has(phase1, found.phase1) && has(phase2, found.phase2)).toBe(true);
       expect(found.phase1.filter((member) => found.phase2.includes(member))).toEqual([]);
     };
-    fc.assert(fc.property(smallSystem, smallSystem, isRight), { seed: 23, numRuns: 500 });
+    await fc.assert(fc.property(smallSystem, smallSystem, isRight), { seed: 23, numRuns: 500 });
     expect(missed).toBeGreaterThan(100);
     expect(missed).toBeLessThan(450);
   });

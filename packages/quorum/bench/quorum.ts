@@ -59,7 +59,7 @@ async function remoteWrites(nodes: Nodes, hasValkey: boolean): Promise<Record<st
       // The JIT compiler needs this many requests, in the store's nodes and in both clients.
       const warmUpRequests = callers === 1 ? 6_000 : 40_000;
       if (round < 0 && !bench.isQuick && wait !== 'WAITAOF')
-        for (let requests = 0; requests < warmUpRequests; ) requests += (await runLoad(client, load)).requests;
+        for (let requests = 0; requests < warmUpRequests;) requests += (await runLoad(client, load)).requests;
       return runLoad(client, load);
     };
     return { pids: [client.pid!, ...servers], run };

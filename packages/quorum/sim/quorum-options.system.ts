@@ -59,7 +59,7 @@ const callsOf = (node: QuorumNode, nodes: QuorumMember[], joining: QuorumMember,
   },
   async list() {
     const keys: string[] = [];
-    for (let after = null; ; ) {
+    for (let after = null; ;) {
       const options = draw('list', LIST);
       const page = await succeeded(node.list({ ...options, after }));
       keys.push(...page.keys);

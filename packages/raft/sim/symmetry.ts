@@ -46,7 +46,7 @@ function signatureOf<Op>(world: World<RaftTypes, Op>, { id, executor, state, dis
 /** Returns all orders that permute only nodes with equal signatures. */
 function ordersOf(ids: readonly NodeId[], signatures: (id: NodeId) => string): NodeId[][] {
   let orders: NodeId[][] = [[]];
-  for (let from = 0; from < ids.length; ) {
+  for (let from = 0; from < ids.length;) {
     let to = from + 1;
     while (to < ids.length && signatures(ids[to]!) === signatures(ids[from]!)) to++;
     const group = ids.slice(from, to);

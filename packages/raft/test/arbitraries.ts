@@ -9,7 +9,7 @@ import {
   type SnapshotPoint,
   type Version,
 } from '@dsys/raft';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 const numbers = fc.oneof(fc.nat(300), fc.nat(), fc.maxSafeNat());
 const from1 = numbers.map((n) => Math.max(1, n));
@@ -18,13 +18,13 @@ const names = fc
   .filter((name) => Buffer.byteLength(name) <= 64);
 const bytes = fc.uint8Array({ maxLength: 80 });
 
-const memberOf = (id: string): Arbitrary<Member> =>
+const memberOf = (id: string): fc.Arbitrary<Member> =>
   fc.record({ incarnation: from1, address: names }).map((rest) => ({ id, ...rest }));
 
-const membersOf = (ids: readonly string[]): Arbitrary<Member[]> =>
+const membersOf = (ids: readonly string[]): fc.Arbitrary<Member[]> =>
   fc.tuple(...[...ids].sort((a, b) => (a < b ? -1 : 1)).map(memberOf));
 
-export const configurations: Arbitrary<Configuration> = fc
+export const configurations: fc.Arbitrary<Configuration> = fc
   .record({
     ids: fc.uniqueArray(names, { minLength: 1, maxLength: 8 }),
     voterCount: fc.integer({ min: 1, max: 8 }),
@@ -38,7 +38,7 @@ export const configurations: Arbitrary<Configuration> = fc
     }),
   );
 
-const versions: Arbitrary<Version> = fc
+const versions: fc.Arbitrary<Version> = fc
   .record({ spoken: fc.integer({ min: 1, max: 255 }), more: fc.nat(255) })
   .map(({ spoken, more }) => ({ spoken, readable: Math.min(255, spoken + more) }));
 
@@ -49,7 +49,7 @@ interface Step {
   readonly bytes: Uint8Array;
 }
 
-const steps: Arbitrary<Step> = fc
+const steps: fc.Arbitrary<Step> = fc
   .record({
     terms: fc.nat(2),
     times: fc.nat(1000),
@@ -67,7 +67,7 @@ const steps: Arbitrary<Step> = fc
   );
 
 /** Consecutive entries with terms of at least 1. */
-export const logs: Arbitrary<LogEntry[]> = fc
+export const logs: fc.Arbitrary<LogEntry[]> = fc
   .record({
     first: fc.oneof(fc.constant(1), fc.nat(), fc.nat(2 ** 31)),
     steps: fc.array(steps, { minLength: 1, maxLength: 6 }),
@@ -81,7 +81,7 @@ export const logs: Arbitrary<LogEntry[]> = fc
     });
   });
 
-const snapshots: Arbitrary<SnapshotPoint> = fc
+const snapshots: fc.Arbitrary<SnapshotPoint> = fc
   .record({
     name: fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,40}$/),
     index: from1,
@@ -109,7 +109,7 @@ function results() {
   );
 }
 
-export const messages: Arbitrary<RaftMessage> = fc.oneof(
+export const messages: fc.Arbitrary<RaftMessage> = fc.oneof(
   fc
     .record({ type: of('preVote' as const), ...header, lastIndex: numbers, lastTerm: numbers })
     .map((m) => ({ ...m, lastTerm: Math.min(m.lastTerm, m.term) })),
@@ -179,7 +179,7 @@ export const messages: Arbitrary<RaftMessage> = fc.oneof(
   fc.record({ type: of('doubtResult' as const), ...header, asker: numbers, boot: numbers, index: numbers }),
 );
 
-export const records: Arbitrary<RaftRecord> = fc.oneof(
+export const records: fc.Arbitrary<RaftRecord> = fc.oneof(
   fc.record({
     type: of('identity' as const),
     identity: fc.record({ cluster: names, group: fc.nat(0xffff_ffff), id: names, incarnation: from1 }),

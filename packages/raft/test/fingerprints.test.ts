@@ -1,6 +1,6 @@
 import { encodeRecords, type RaftMessage, type RaftRecord } from '@dsys/raft';
 import type { StoredRecord } from '@dsys/wal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fingerprintMessage, fingerprintRecords } from '../src/fingerprint.js';
 import { messages } from './arbitraries.js';
@@ -25,8 +25,8 @@ const timeless = (message: RaftMessage): unknown =>
       ? { ...message, snapshot: { ...message.snapshot, timeMs: 0 } }
       : message;
 
-test('different messages have different fingerprints', () => {
-  fc.assert(
+test('different messages have different fingerprints', async () => {
+  await fc.assert(
     fc.property(messages, messages, (a, b) => {
       const same = JSON.stringify(timeless(a)) === JSON.stringify(timeless(b));
       expect(fingerprintMessage(a) === fingerprintMessage(b)).toBe(same);

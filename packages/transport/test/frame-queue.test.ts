@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameQueue } from '../src/index.js';
 
@@ -8,14 +8,14 @@ const frame = (number: number, size: number): Uint8Array => {
   return bytes;
 };
 
-test('behaves like a model of an array with two counters', () => {
+test('behaves like a model of an array with two counters', async () => {
   const operation = fc.oneof(
     { weight: 5, arbitrary: fc.record({ type: fc.constant('push' as const), size: fc.nat(40) }) },
     { weight: 4, arbitrary: fc.record({ type: fc.constant('take' as const) }) },
     { weight: 3, arbitrary: fc.record({ type: fc.constant('settle' as const) }) },
     { weight: 1, arbitrary: fc.record({ type: fc.constant('clear' as const) }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 200 }), (operations) => {
       const queue = new FrameQueue({ maxQueueBytes: 200, maxQueueFrames: 12 });
       let waiting: Uint8Array[] = [];

@@ -47,7 +47,7 @@ async function contents(log: { load(): AsyncIterable<{ bytes: Uint8Array }> }): 
 function fill(disk: LoopDisk): string {
   const path = join(disk.folder, 'filler');
   const file = openSync(path, 'a');
-  for (let size = 1 << 20; size >= 1; )
+  for (let size = 1 << 20; size >= 1;)
     try {
       writeSync(file, Buffer.alloc(size, 1));
     } catch (error) {

@@ -31,7 +31,7 @@ class Volume extends CrashFiles {
 
   /** Lets time pass, and runs the timers of the hosts that are not paused. */
   async advance(ms: number): Promise<void> {
-    for (const end = this.time + ms; this.time < end; ) {
+    for (const end = this.time + ms; this.time < end;) {
       this.time += 250;
       if (this.time % RENEW_MS !== 0) continue;
       for (const { host, callback } of this.tickers) if (!host.isPaused) callback();

@@ -83,7 +83,7 @@ const jobs = {
     let isKilled = false;
     void sleep(30).then(() => (isKilled = process.kill(pid, signal)));
     let longestMs = 0;
-    for (let writesAfterKill = 0; writesAfterKill < 2; ) {
+    for (let writesAfterKill = 0; writesAfterKill < 2;) {
       if (isKilled) writesAfterKill++;
       const startMs = performance.now();
       await write();

@@ -22,7 +22,7 @@ test.skipIf(process.platform !== 'linux')(
       workload: { ...workload, step: async (client) => isLoadStopped || workload.step(client) },
       async faults(context) {
         const anyShard = () => layout[Math.floor(context.random() * layout.length)]!;
-        for (const end = performance.now() + 60_000; performance.now() < end; ) {
+        for (const end = performance.now() + 60_000; performance.now() < end;) {
           await randomFaults({ count: 5 })(context);
           system.partition(anyShard());
           await context.sleep(DEADLINE_MS + 1000);

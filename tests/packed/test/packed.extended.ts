@@ -69,32 +69,32 @@ for (const member of members) {
     const importedExports = (): Promise<Record<string, Record<string, string>>> =>
       exportsOf('import.mjs', importAll(specifiers)) as Promise<Record<string, Record<string, string>>>;
 
-      test(`has the same exports through import and require`, async () => {
-        const imported = await importedExports();
-        expect(Object.keys(imported)).toEqual(specifiers);
-        for (const [specifier, names] of Object.entries(imported)) {
-          expect(Object.keys(names), `${specifier} exports something`).not.toEqual([]);
-          expect(Object.values(names), specifier).not.toContain('undefined');
-        }
-        expect(await exportsOf('require.cjs', requireAll(specifiers))).toEqual(imported);
+    test(`has the same exports through import and require`, async () => {
+      const imported = await importedExports();
+      expect(Object.keys(imported)).toEqual(specifiers);
+      for (const [specifier, names] of Object.entries(imported)) {
+        expect(Object.keys(names), `${specifier} exports something`).not.toEqual([]);
+        expect(Object.values(names), specifier).not.toContain('undefined');
+      }
+      expect(await exportsOf('require.cjs', requireAll(specifiers))).toEqual(imported);
+    });
+
+    for (const program of programs) {
+      test(`runs the README program at line ${program.line}`, async () => {
+        const file = `readme-${program.line}.${program.language === 'cjs' ? 'cjs' : 'mjs'}`;
+        writeFileSync(join(project.folder, file), await withoutTypes(program));
+        const ended = await project.run(HERE.path, file);
+        expect(ended.status, ended.output).toBe(0);
       });
+    }
 
-      for (const program of programs) {
-        test(`runs the README program at line ${program.line}`, async () => {
-          const file = `readme-${program.line}.${program.language === 'cjs' ? 'cjs' : 'mjs'}`;
-          writeFileSync(join(project.folder, file), await withoutTypes(program));
-          const ended = await project.run(HERE.path, file);
-          expect(ended.status, ended.output).toBe(0);
-        });
-      }
-
-      for (const [command, path] of Object.entries(commands(member))) {
-        test(`has a command ${command} that prints help`, async () => {
-          const ended = await project.run(HERE.path, join('node_modules', name, path), '--help');
-          expect(ended.status, ended.output).toBe(0);
-          expect(ended.stdout).toContain(command);
-        });
-      }
+    for (const [command, path] of Object.entries(commands(member))) {
+      test(`has a command ${command} that prints help`, async () => {
+        const ended = await project.run(HERE.path, join('node_modules', name, path), '--help');
+        expect(ended.status, ended.output).toBe(0);
+        expect(ended.stdout).toContain(command);
+      });
+    }
 
     const forBrowsers = member.kind === 'library' ? specifiers.filter((specifier) => !isForNode(specifier)) : [];
     if (forBrowsers.length === 0) return;

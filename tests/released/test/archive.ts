@@ -129,7 +129,7 @@ function readArchive(file: string): Files {
   const tar = readCompressed(file);
   const files = new Map<string, Buffer>();
   // An empty block ends the archive.
-  for (let offset = 0; tar[offset]! > 0; ) {
+  for (let offset = 0; tar[offset]! > 0;) {
     const header = tar.subarray(offset, offset + BLOCK_BYTES);
     const size = Number.parseInt(header.toString('ascii', ...SIZE), 8);
     offset += BLOCK_BYTES;

@@ -17,28 +17,25 @@ interface Sample {
 export function testSqlite(data: ReleasedData, samples: readonly Sample[]): void {
   const { closedLater, dirOf, recorded, unpackCluster } = data;
 
-  describe(
-    'the SQLite example',
-    () => {
-      for (const { name, description, addition, exampleOfN1 } of samples) {
-        test(`a killed cluster with ${description} has all its rows, and takes a new order`, async () => {
-          await unpackCluster(name);
-          const members = THREE.map((id) => {
-            const example = newFolder('released-sqlite-');
-            copyExample(example, addition, id === 'n1' ? exampleOfN1 : undefined);
-            return closedLater(spawnMember({ node: process.execPath, example, id, dir: dirOf(id) }));
-          });
-
-          // A migration may add columns. The number of rows must match exactly.
-          const expected = await recorded<{ tea: { sold: number }; orders: object[] }>(name);
-          for (const member of members) expect(await member.contents()).toMatchObject(expected);
-
-          // Each member proposes the same order, and the repetitions change nothing.
-          for (const member of members) await member.send('/orders/z', { product: 'tea', quantity: 1 });
-          const next = { tea: { sold: expected.tea.sold + 1 }, orders: [...expected.orders, { id: 'z' }] };
-          for (const member of members) expect(await member.contents()).toMatchObject(next);
+  describe('the SQLite example', () => {
+    for (const { name, description, addition, exampleOfN1 } of samples) {
+      test(`a killed cluster with ${description} has all its rows, and takes a new order`, async () => {
+        await unpackCluster(name);
+        const members = THREE.map((id) => {
+          const example = newFolder('released-sqlite-');
+          copyExample(example, addition, id === 'n1' ? exampleOfN1 : undefined);
+          return closedLater(spawnMember({ node: process.execPath, example, id, dir: dirOf(id) }));
         });
-      }
-    },
-  );
+
+        // A migration may add columns. The number of rows must match exactly.
+        const expected = await recorded<{ tea: { sold: number }; orders: object[] }>(name);
+        for (const member of members) expect(await member.contents()).toMatchObject(expected);
+
+        // Each member proposes the same order, and the repetitions change nothing.
+        for (const member of members) await member.send('/orders/z', { product: 'tea', quantity: 1 });
+        const next = { tea: { sold: expected.tea.sold + 1 }, orders: [...expected.orders, { id: 'z' }] };
+        for (const member of members) expect(await member.contents()).toMatchObject(next);
+      });
+    }
+  });
 }

@@ -35,7 +35,7 @@ function add(): void {
     <p class="widget-line">Added: {{ quoted(words, INITIAL_WORDS.length) }}</p>
     <div
       class="widget-cells"
-      style="--count: 16; --cell-height: 1.6rem"
+      style="--count: 16; --cell-height: 1.6rem;"
       role="img"
       :aria-label="`${setBits.length} of ${BIT_COUNT} bits ${plural(setBits.length, 'is', 'are')} set`"
     >

@@ -37,7 +37,7 @@ const status = computed(() => {
 
 <template>
   <WidgetFrame :status="status">
-    <div class="widget-cells" style="--count: 2; --cell-height: 5.5rem">
+    <div class="widget-cells" style="--count: 2; --cell-height: 5.5rem;">
       <div
         v-for="({ reads, result, appendsTo, element }, i) in transactions"
         :key="i"
@@ -50,7 +50,7 @@ const status = computed(() => {
         <b>so it {{ result === EMPTY ? 'precedes' : 'follows' }} T{{ 1 - i }}</b>
       </div>
     </div>
-    <div class="widget-cells" style="--count: 3; --cell-height: 4rem">
+    <div class="widget-cells" style="--count: 3; --cell-height: 4rem;">
       <span v-for="{ level, verdict } in verdicts" :key="level">
         {{ level.replace('-', ' ') }}
         <b :class="verdict === 'ok' ? 'holds' : 'broken'">{{ verdict === 'ok' ? 'allows it' : 'forbids it' }}</b>

@@ -32,7 +32,7 @@ const status = computed(() => {
   <WidgetFrame :status="status">
     <div class="columns">
       <div v-for="({ value, lines }, i) in columns" :key="i">
-        <div class="widget-cells" style="--count: 1"><strong :class="{ filled: value > 0 }">{{ value }}</strong></div>
+        <div class="widget-cells" style="--count: 1;"><strong :class="{ filled: value > 0 }">{{ value }}</strong></div>
         <div v-for="line in lines" :key="line" class="widget-line kit-quiet">{{ line }}</div>
       </div>
     </div>

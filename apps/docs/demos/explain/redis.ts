@@ -113,7 +113,7 @@ function denseParts(bytes: Uint8Array): Part[] {
 function sparseParts(bytes: Uint8Array): Part[] {
   const parts: Part[] = [];
   let index = 0;
-  for (let at = HEADER_BYTES; at < bytes.length; ) {
+  for (let at = HEADER_BYTES; at < bytes.length;) {
     const code = bytes[at]!;
     const isValue = code > 0x7f;
     const isLong = !isValue && code >= 0x40;

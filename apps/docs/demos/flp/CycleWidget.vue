@@ -19,7 +19,7 @@ const { index, last, current } = useSteps(() => stepsOf(flpDemo, first, (_, i) =
 
 <template>
   <WidgetFrame :status="current.caption">
-    <Picture :state="current.state" :coming="null" inert style="height: 18rem" />
+    <Picture :state="current.state" :coming="null" inert style="height: 18rem;" />
     <template #controls><StepButtons v-model="index" :last="last" /></template>
   </WidgetFrame>
 </template>

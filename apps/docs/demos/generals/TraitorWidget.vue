@@ -25,7 +25,7 @@ const { index, last, current } = useSteps(() =>
       :state="current.state"
       :execution="executionOf(current.state)"
       :coming="null"
-      style="height: 18rem; pointer-events: none"
+      style="height: 18rem; pointer-events: none;"
     />
     <template #controls>
       <StepButtons v-model="index" :last="last" />

@@ -37,7 +37,7 @@ const status = computed(() => {
     <div class="widget-pair">
       <div v-for="{ title, keys, moved } in placements" :key="title">
         <p><b>{{ title }}:</b> {{ counted(moved, 'key') }} moved</p>
-        <div class="widget-cells" style="--count: 12; --cell-height: 1.45rem" aria-hidden="true">
+        <div class="widget-cells" style="--count: 12; --cell-height: 1.45rem;" aria-hidden="true">
           <span
             v-for="({ slot, hasMoved }, i) in keys"
             :key="i"

@@ -31,7 +31,7 @@ const status = computed(() => {
       <p class="kit-quiet">{{ title }}: about {{ estimate }}</p>
       <div
         class="widget-cells"
-        style="--count: 16; --cell-height: 1.6rem"
+        style="--count: 16; --cell-height: 1.6rem;"
         role="img"
         :aria-label="`Registers: ${ranks.join(', ')}`"
       >

@@ -38,7 +38,7 @@ const status = computed(() => {
     <HashBits :name="name" :index-bits="PRECISION" />
     <div
       class="widget-cells"
-      style="--count: 16"
+      style="--count: 16;"
       role="img"
       :aria-label="`${ranks.length} registers, of which the highest is ${Math.max(...ranks)}`"
     >

@@ -38,7 +38,7 @@ function reset(): void {
 
 <template>
   <WidgetFrame :status="`${event} ${verdict}`">
-    <div class="widget-cells" style="--count: 3; --cell-height: 4rem">
+    <div class="widget-cells" style="--count: 3; --cell-height: 4rem;">
       <span
         v-for="id in ACCEPTORS"
         :key="id"

@@ -26,7 +26,7 @@ const status = computed(() => {
         v-for="i in N"
         :key="i"
         :class="{ filled: i <= w, marked: i > N - r }"
-        style="grid-row: 2; --cell-height: 4rem"
+        style="grid-row: 2; --cell-height: 4rem;"
       >
         <small>n{{ i }}</small> {{ i <= w ? 'new value' : 'old value' }}
       </span>

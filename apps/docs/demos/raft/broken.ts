@@ -62,7 +62,7 @@ export function sendsEarly(protocol: Protocol<RaftTypes>): Protocol<RaftTypes> {
 /** These outputs, plus the core's outputs after their writes are reported durable, which may include further writes. */
 function withEarly(inner: RaftCore, outputs: readonly Output<RaftTypes>[], now: number): Output<RaftTypes>[] {
   const all = [...outputs];
-  for (let done = 0; ; ) {
+  for (let done = 0; ;) {
     const last = all.reduce((max, output) => (output.type === 'persist' ? Math.max(max, output.id) : max), 0);
     if (last <= done) return all;
     done = last;

@@ -87,7 +87,7 @@ export class Phases {
         await this.workload.step(client);
         await client.sleep(client.below(Math.round(2 * intervalMs) + 1));
       };
-      for (let round: Round | undefined; !round?.isLast; ) {
+      for (let round: Round | undefined; !round?.isLast;) {
         while (this.round === undefined) await (healing ?? step());
         round = this.round;
         if (!this.failed.has(id)) await this.recover(id, step);

@@ -102,7 +102,7 @@ export function signalTree(host: Host, root: Root, signal: NodeJS.Signals): numb
   const stopped = new Set<number>();
 
   // Stop them all first, so that none forks or loses its parent between the search and the signal.
-  for (let found = [group, ...listedDescendants(host.fs, root.pid)]; found.length > 0; ) {
+  for (let found = [group, ...listedDescendants(host.fs, root.pid)]; found.length > 0;) {
     for (const pid of found) {
       trySignal(pid, 'SIGSTOP');
       stopped.add(pid);

@@ -115,7 +115,7 @@ function faultContext(run: Run, { counts }: Recorder, holds: Holds, random: Rand
       holds.progressWaits++;
       try {
         // The timeout applies to a stall, so that a large count can take any time.
-        for (const target = counts.ok + count; counts.ok < target; ) {
+        for (const target = counts.ok + count; counts.ok < target;) {
           const before = counts.ok;
           await until('an operation to succeed', () => counts.ok > before, waitTimeoutMs, signal);
         }

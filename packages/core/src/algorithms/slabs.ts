@@ -109,7 +109,7 @@ export class Slabs {
     if (this.liveBytes[slab]! * 2 > this.usedBytes[slab]!) return;
 
     const buffer = this.buffers[slab]!;
-    for (let at = 0; at < this.usedBytes[slab]!; ) {
+    for (let at = 0; at < this.usedBytes[slab]!;) {
       const owner = (buffer[at]! | (buffer[at + 1]! << 8) | (buffer[at + 2]! << 16) | (buffer[at + 3]! << 24)) >>> 0;
       const length = buffer[at + 4]! | (buffer[at + 5]! << 8);
       at += HEADER_BYTES + length;

@@ -218,7 +218,7 @@ export class Loop<V extends ProtocolTypes> {
     if (this.commands.length === 0 || this.isStopped) return;
     const commands = this.commands.filter(({ ref }) => !this.options.isWithdrawn(ref));
     this.commands = [];
-    for (let from = 0; from < commands.length && !this.isStopped; ) {
+    for (let from = 0; from < commands.length && !this.isStopped;) {
       const to = endOfGroup(commands, from, this.options.proposalBytes);
       this.step(executor, { type: 'propose', commands: commands.slice(from, to) });
       from = to;

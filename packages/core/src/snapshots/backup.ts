@@ -155,7 +155,7 @@ async function* checked(
   const digest = new SnapshotDigest();
   const ignore = () => undefined;
   try {
-    for (let chunk: Uint8Array | null = rest; chunk !== null; ) {
+    for (let chunk: Uint8Array | null = rest; chunk !== null;) {
       if (digest.bytes + chunk.length > bytes) throw wrong('it has trailing bytes');
       digest.update(chunk, ignore);
       if (chunk.length > 0) yield chunk;

@@ -105,7 +105,7 @@ async function* envelopesIn(
   { kind, wrong }: PartsFormat,
 ): AsyncGenerator<Uint8Array> {
   try {
-    for (let held: Uint8Array = new Uint8Array(0); ; ) {
+    for (let held: Uint8Array = new Uint8Array(0); ;) {
       while (held.length === 0) {
         const next = await source.next();
         if (next.done) return;

@@ -4,7 +4,10 @@ import { PropertyViolation } from './watch.js';
 const FORBIDDEN: readonly (readonly [holder: readonly string[], names: readonly string[]])[] = [
   [[], ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'requestAnimationFrame', 'fetch', 'Date']],
   [['Math'], ['random']],
-  [['Temporal', 'Now'], ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO']],
+  [
+    ['Temporal', 'Now'],
+    ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'],
+  ],
   [['performance'], ['now']],
   [['crypto'], ['getRandomValues', 'randomUUID']],
   [['process'], ['hrtime', 'nextTick']],

@@ -120,7 +120,7 @@ export class Trial<V extends ProtocolTypes> implements TrialContext<V> {
   }
 
   private runFor(ms: number): void {
-    for (const end = this.now + ms; ; ) {
+    for (const end = this.now + ms; ;) {
       const wake = Math.min(...this.nodes.map(({ executor }) => executor?.deadline() ?? Infinity));
       const [next] = this.scheduled;
       const at = Math.max(this.now, Math.min(wake, next?.at ?? Infinity));

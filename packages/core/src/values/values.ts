@@ -57,7 +57,7 @@ function written(source: Source): CborWriter {
   spareWriter = null; // A getter in the value may throw, or call this function.
 
   const encoder = new Encoder(source, shared, writer);
-  for (let isComplete = false; !isComplete; ) {
+  for (let isComplete = false; !isComplete;) {
     isComplete = encoder.advance(STEPS);
     encoder.checkSize(writer.length);
   }

@@ -14,8 +14,7 @@ export interface KeeperTypes {
   input: never;
 }
 type KeeperRecord =
-  | { readonly index: number; readonly bytes: readonly number[] }
-  | { readonly index: number; readonly name: string };
+  { readonly index: number; readonly bytes: readonly number[] } | { readonly index: number; readonly name: string };
 type Outputs = Output<KeeperTypes>[];
 
 const EVERY = 8;

@@ -210,7 +210,7 @@ describe('snapshots', () => {
     for (const maxBytes of [10_000, 65_536, 70_000, 200_000, 1 << 20]) {
       const got = new Uint8Array(big.length);
       let offset = 0;
-      for (let isLast = false; !isLast; ) {
+      for (let isLast = false; !isLast;) {
         await perform(one, [{ type: 'readSnapshot', name: 'big', offset, maxBytes }]);
         const chunk = last(one);
         if (chunk.type !== 'snapshotRead') throw new Error(`not a chunk: ${chunk.type}`);

@@ -51,7 +51,7 @@ class Node {
   }
 
   pass(ms: number): this {
-    for (const end = this.now + ms; this.now < end; ) this.exchange.tick((this.now += 100));
+    for (const end = this.now + ms; this.now < end;) this.exchange.tick((this.now += 100));
     return this;
   }
 

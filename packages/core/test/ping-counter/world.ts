@@ -173,7 +173,7 @@ export class PingWorld {
 
   /** Runs for this many milliseconds, or until an invariant is violated. */
   run(ms: number): void {
-    for (const end = this.now + ms; this.broken === null; ) {
+    for (const end = this.now + ms; this.broken === null;) {
       const wake = Math.min(...this.nodes.map(({ executor }) => executor?.deadline() ?? Infinity));
       const [next] = this.coming;
       const at = Math.max(this.now, Math.min(wake, next?.at ?? Infinity));

@@ -366,7 +366,13 @@ describe('a command', () => {
     const instant = Temporal.Instant.fromEpochMilliseconds(FACTS.now);
     const inZone = (zone: string) => instant.toZonedDateTimeISO(zone);
     const [tokyo, honolulu] = [inZone('Asia/Tokyo'), inZone('Pacific/Honolulu')];
-    const expected = [instant, inZone(Now.timeZoneId()), tokyo.toPlainDateTime(), honolulu.toPlainDate(), tokyo.toPlainTime()];
+    const expected = [
+      instant,
+      inZone(Now.timeZoneId()),
+      tokyo.toPlainDateTime(),
+      honolulu.toPlainDate(),
+      tokyo.toPlainTime(),
+    ];
     expect(seen).toEqual(expected.map(String));
     expect(Temporal.Now).toBe(Now);
   });

@@ -1,7 +1,7 @@
 import { isDecodeError } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
 import { asStateMachine, bytesOf, Diary, text } from '@dsys/machine-kit/diary';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Entry, StateMachine } from '../../src/index.js';
 import {
@@ -337,7 +337,7 @@ describe('properties', () => {
 
   test('each command is applied once under any retries, batching and restarts from snapshots', async () => {
     await fc.assert(
-      fc.asyncProperty(acts, fc.boolean(), async (list: Act[], isAsync) => {
+      fc.property(acts, fc.boolean(), async (list: Act[], isAsync) => {
         let diary = new Diary();
         let machine = withSessions(asStateMachine(diary, isAsync));
         let index = 0;
@@ -372,7 +372,7 @@ describe('properties', () => {
 
   test('the synchronous machine, the asynchronous machine and clones produce the same snapshot under any batching', async () => {
     await fc.assert(
-      fc.asyncProperty(acts, async (list: Act[]) => {
+      fc.property(acts, async (list: Act[]) => {
         const options: SessionOptions = { expireAfterMs: 50, maxSessions: 2, maxUnanswered: 2 };
         const entries = list.flatMap(({ session, sequence, cut, restart }, i): LogEntry[] => {
           const at = { index: i + 1, timeMs: i * sequence };
@@ -395,8 +395,8 @@ describe('properties', () => {
     );
   });
 
-  test('a client that retries arbitrarily and acknowledges results gets each command applied once', () => {
-    fc.assert(
+  test('a client that retries arbitrarily and acknowledges results gets each command applied once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(4), { minLength: 1, maxLength: 60 }), (choices) => {
         const log = new Log({ maxUnanswered: 5 });
         const client = new ClientSession(log.open());

@@ -1,5 +1,5 @@
 /** The direct codec, compared with the `cborg` codec of earlier releases. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Decoder } from '../../src/values/cbor/decoder.js';
 import { Encoder } from '../../src/values/cbor/encoder.js';
@@ -55,7 +55,7 @@ function outcomeOf(decode: (bytes: Uint8Array) => unknown, bytes: Uint8Array): s
 }
 
 describe('encoding', () => {
-  test('any value has the bytes of earlier releases, also with a pause after every step', () => {
+  test('any value has the bytes of earlier releases, also with a pause after every step', async () => {
     const property = fc.property(values, (value) => {
       const source = { value, name: 'state', isState: true };
       const [scanner, writer] = [new Scanner(source), new CborWriter()];
@@ -65,7 +65,7 @@ describe('encoding', () => {
       const expected = hex(oracle.encodeValue(value, 'state', true));
       expect([encoded(value), hex(writer.take())]).toEqual([expected, expected]);
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   test('numbers and lengths at the limit of each size have the bytes of earlier releases', () => {
@@ -127,24 +127,24 @@ describe('encoding', () => {
 });
 
 describe('decoding', () => {
-  test('chunks of any size give the same value', () => {
+  test('chunks of any size give the same value', async () => {
     const property = fc.property(values, fc.integer({ min: 1, max: 40 }), (value, size) => {
       const bytes = encodeValue(value, 'state');
       const decoder = new Decoder();
       for (let at = 0; at < bytes.length; at += size) decoder.write(bytes.subarray(at, at + size));
       expect(encoded(decoder.end())).toBe(hex(bytes));
     });
-    fc.assert(property, { seed: 2, numRuns: 100 });
+    await fc.assert(property, { seed: 2, numRuns: 100 });
   });
 
-  test('a changed or truncated input has the same outcome as in earlier releases', () => {
+  test('a changed or truncated input has the same outcome as in earlier releases', async () => {
     const property = fc.property(values, fc.nat(), fc.nat(255), (value, position, byte) => {
       const bytes = encodeValue(value, 'state');
       const at = position % bytes.length;
       for (const input of [bytes.with(at, byte), bytes.subarray(0, at)])
         expect(outcomeOf(decodeValue, input)).toBe(outcomeOf(oracle.decodeValue, input));
     });
-    fc.assert(property, { seed: 3, numRuns: 200 });
+    await fc.assert(property, { seed: 3, numRuns: 200 });
   });
 
   test.each([

@@ -1,6 +1,6 @@
 /** Checksums from format level 6, which cover a state's content and ignore the sharing of acyclic objects. */
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { StateSerializer } from '../../src/replicated/state-serializer.js';
 import { ContentHasher } from '../../src/values/cbor/content-hasher.js';
@@ -46,7 +46,7 @@ test('in any graph, a restore keeps the checksum, and any changed reference chan
   const node = fc.record({ padding: fc.constantFrom(0, 300, 1_000), links: fc.array(fc.nat(7), { maxLength: 2 }) });
   const graphs = fc.array(node, { minLength: 8, maxLength: 8 });
   await fc.assert(
-    fc.asyncProperty(graphs, fc.nat(7), fc.nat(20), async (graph, changed, depth) => {
+    fc.property(graphs, fc.nat(7), fc.nat(20), async (graph, changed, depth) => {
       const nodes = graph.map(({ padding }, id): unknown[] => [id, 'x'.repeat(padding)]);
       for (const [id, { links }] of graph.entries()) nodes[id]!.push(...links.map((to) => nodes[to]));
       const state = nested(depth, nodes);

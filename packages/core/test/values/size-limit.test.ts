@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MAX_COMMAND_BYTES, memberCallLimit, tooLarge } from '../../src/replicated/call-limit.js';
 import { ValueTooLarge } from '../../src/values/value-too-large.js';
@@ -6,8 +6,8 @@ import { encodeValue } from '../../src/values/values.js';
 
 const encodeWithin = (maxBytes: number, value: unknown) => encodeValue(value, 'value', false, undefined, maxBytes);
 
-test('a value of exactly maxBytes is serialized as without a limit, and a larger one is refused', () => {
-  fc.assert(
+test('a value of exactly maxBytes is serialized as without a limit, and a larger one is refused', async () => {
+  await fc.assert(
     fc.property(fc.anything({ withMap: true, withSet: true, withBigInt: true, maxDepth: 3 }), (value) => {
       const bytes = encodeValue(value, 'value');
       expect(encodeWithin(bytes.length, value)).toEqual(bytes);

@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeCall, PAYLOAD_KIND, prefixed } from '../../src/replicated/log-format.js';
 import { decodeValue, encodeValue } from '../../src/values/values.js';
@@ -31,7 +31,7 @@ describe('service values', () => {
     },
   );
 
-  test('arbitrary values survive a round trip, and encode to the same bytes again', () => {
+  test('arbitrary values survive a round trip, and encode to the same bytes again', async () => {
     const values = fc.anything({
       withBigInt: true,
       withDate: true,
@@ -39,7 +39,7 @@ describe('service values', () => {
       withSet: true,
       withNullPrototype: true,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(values, (value) => {
         expect(roundTrip(value)).toEqual(value);
         expect(encodeValue(roundTrip(value), 'state')).toEqual(encodeValue(value, 'state'));

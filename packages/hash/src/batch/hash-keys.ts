@@ -34,7 +34,7 @@ export function hashKeys(scratch: Scratch, keys: Keys, from: number, count: numb
     oneByOne(scratch, keys, from, to, from);
   } else {
     kernel.ends[0] = 0;
-    for (let i = from; i < to; ) {
+    for (let i = from; i < to;) {
       const key = keys[i]!;
       let end = i;
       if (typeof key === 'string') {

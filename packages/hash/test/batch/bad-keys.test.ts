@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hashBatches, type KeyBatch, packKeys } from '../../src/batch/index.js';
 import { xxh64 } from '../../src/index.js';
@@ -74,8 +74,8 @@ describe('packed keys', () => {
     expect(looks).toBe(1);
   });
 
-  test('with any offsets are hashed or refused', () => {
-    fc.assert(
+  test('with any offsets are hashed or refused', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(12), fc.nat(0xffffffff)), { maxLength: 8 }), (list) => {
         const offsets = Uint32Array.from(list);
         const fits = list.length > 0 && list.every((at, i) => at <= 10 && at >= (list[i - 1] ?? 0));

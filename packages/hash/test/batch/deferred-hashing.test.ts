@@ -1,5 +1,5 @@
 /** Deferred keys produce the same hashes in the same order, and each receiver receives only its own. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.js';
 import { xxh64 } from '../../src/index.js';
@@ -32,7 +32,7 @@ const manyKeys = (count: number): string[] => Array.from({ length: count }, (_, 
 const kernels: HashKernel[] = ['wasm', 'typescript'];
 
 describe.each(kernels)('with %s', (kernel) => {
-  test('interleaved takers each receive their own hashes, in order', { tags: 'extended' }, () => {
+  test('interleaved takers each receive their own hashes, in order', { tags: 'extended' }, async () => {
     const key = fc.oneof(
       fc.string({ maxLength: 40 }),
       fc.string({ unit: 'binary', maxLength: 20 }),
@@ -44,7 +44,7 @@ describe.each(kernels)('with %s', (kernel) => {
       keys: fc.oneof(fc.array(key, { maxLength: 8 }), fc.integer({ min: 900, max: 1100 }).map(manyKeys)),
       asks: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 12 }), (steps) =>
         withHashKernel(kernel, () => {
           const takers = [new Taker(), new Taker(), new Taker()];

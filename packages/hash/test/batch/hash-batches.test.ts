@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type HashKernel,
@@ -60,39 +60,54 @@ describe.each(KERNELS)('in %s', (kernel) => {
     expect(withHashKernel(kernel, () => hashesOf(records()))).toEqual(oneByOne(kept));
   });
 
+  const onKernel =
+    (body) =>
+    (...args) =>
+      withHashKernel(kernel, () => body(...args));
   const on = (name: string, body: () => void): void => test(name, () => withHashKernel(kernel, body));
 
   on('the requested kernel is used', () => expect(hashKernel()).toBe(kernel));
 
-  on('strings, bytes, numbers, bigints and hashed keys, mixed, hash as one by one', () => {
-    fc.assert(
-      fc.property(manyKeys, (keys) => {
-        expect(hashesOf(keys)).toEqual(oneByOne(keys));
-        expect(hashesOf(keys.values())).toEqual(oneByOne(keys));
-      }),
+  test('strings, bytes, numbers, bigints and hashed keys, mixed, hash as one by one', async () => {
+    await fc.assert(
+      fc.property(
+        manyKeys,
+        onKernel((keys) => {
+          expect(hashesOf(keys)).toEqual(oneByOne(keys));
+          expect(hashesOf(keys.values())).toEqual(oneByOne(keys));
+        }),
+      ),
     );
   });
 
-  on('packed keys hash as the strings and bytes that they were, also where the first offset is not 0', () => {
-    fc.assert(
-      fc.property(fc.array(fc.oneof(anyText, anyBytes)), fc.nat(20), (keys, drop) => {
-        const { bytes, offsets } = packKeys(keys);
-        expect(hashesOf({ bytes, offsets })).toEqual(oneByOne(keys));
-        const first = Math.min(drop, keys.length);
-        expect(hashesOf({ bytes, offsets: offsets.subarray(first) })).toEqual(oneByOne(keys.slice(first)));
-      }),
+  test('packed keys hash as the strings and bytes that they were, also where the first offset is not 0', async () => {
+    await fc.assert(
+      fc.property(
+        fc.array(fc.oneof(anyText, anyBytes)),
+        fc.nat(20),
+        onKernel((keys, drop) => {
+          const { bytes, offsets } = packKeys(keys);
+          expect(hashesOf({ bytes, offsets })).toEqual(oneByOne(keys));
+          const first = Math.min(drop, keys.length);
+          expect(hashesOf({ bytes, offsets: offsets.subarray(first) })).toEqual(oneByOne(keys.slice(first)));
+        }),
+      ),
     );
   });
 
-  on('a 64-bit column hashes as its integers, signed or not', () => {
-    fc.assert(
-      fc.property(fc.array(any64Bits, { maxLength: 50 }), fc.nat(10), (integers, drop) => {
-        const column = BigUint64Array.from(integers).subarray(drop);
-        expect(hashesOf(column)).toEqual(oneByOne(integers.slice(drop)));
-        expect(hashesOf(new BigInt64Array(column.buffer, column.byteOffset, column.length))).toEqual(
-          oneByOne(integers.slice(drop)),
-        );
-      }),
+  test('a 64-bit column hashes as its integers, signed or not', async () => {
+    await fc.assert(
+      fc.property(
+        fc.array(any64Bits, { maxLength: 50 }),
+        fc.nat(10),
+        onKernel((integers, drop) => {
+          const column = BigUint64Array.from(integers).subarray(drop);
+          expect(hashesOf(column)).toEqual(oneByOne(integers.slice(drop)));
+          expect(hashesOf(new BigInt64Array(column.buffer, column.byteOffset, column.length))).toEqual(
+            oneByOne(integers.slice(drop)),
+          );
+        }),
+      ),
     );
   });
 
@@ -236,8 +251,8 @@ describe.each(KERNELS)('in %s', (kernel) => {
   });
 });
 
-test('strings of every kind hash alike in both', () => {
-  fc.assert(
+test('strings of every kind hash alike in both', async () => {
+  await fc.assert(
     fc.property(fc.array(anyText, { minLength: 4, maxLength: 100 }), (texts) => {
       const [a, b] = KERNELS.map((kernel) => withHashKernel(kernel, () => hashesOf(texts)));
       expect(a).toEqual(b);

@@ -113,7 +113,7 @@ function pointNamer<N extends RingNode>({
     let virtualNode = points.indexOf(position);
 
     if (low !== undefined) {
-      for (virtualNode = 0; points[2 * virtualNode] !== position || points[2 * virtualNode + 1] !== low; ) {
+      for (virtualNode = 0; points[2 * virtualNode] !== position || points[2 * virtualNode + 1] !== low;) {
         virtualNode++;
       }
     }

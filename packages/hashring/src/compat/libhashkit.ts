@@ -44,16 +44,7 @@ interface CharHash {
 
 /** The values of `MEMCACHED_BEHAVIOR_HASH`, in lower case. (`hsieh` is compiled out of libmemcached by default.) */
 export type LibmemcachedHash =
-  | 'default'
-  | 'md5'
-  | 'crc'
-  | 'fnv1_64'
-  | 'fnv1a_64'
-  | 'fnv1_32'
-  | 'fnv1a_32'
-  | 'jenkins'
-  | 'murmur'
-  | 'murmur3';
+  'default' | 'md5' | 'crc' | 'fnv1_64' | 'fnv1a_64' | 'fnv1_32' | 'fnv1a_32' | 'jenkins' | 'murmur' | 'murmur3';
 
 /** The values of `hash:` in a twemproxy pool. */
 export type TwemproxyHash =

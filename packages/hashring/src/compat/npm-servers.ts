@@ -9,9 +9,7 @@ import { checkTrimmed } from '../node.js';
  *     [{ host: '10.0.0.1', port: 11211 }]
  */
 export type NpmServers =
-  | string
-  | readonly (string | NpmServerObject)[]
-  | Readonly<Record<string, number | string | NpmServerOptions>>;
+  string | readonly (string | NpmServerObject)[] | Readonly<Record<string, number | string | NpmServerOptions>>;
 
 /** A server object in the array form of npm `hashring`'s server list. */
 export interface NpmServerObject extends NpmServerOptions {

@@ -21,8 +21,7 @@ export function lanesOf(hash: Hash64 | bigint): Hash64 {
 
 /** A node for strategies that number their nodes. It has no weight. */
 export type NumberedNode =
-  | string
-  | { readonly id: string; readonly weight?: undefined; readonly zone?: string | undefined };
+  string | { readonly id: string; readonly weight?: undefined; readonly zone?: string | undefined };
 
 /**
  * Validates the nodes and returns them in their listed order. Throws `RingError` (`empty-ring` or `duplicate-node`).

@@ -1,5 +1,5 @@
 import { xxh64 } from '@dsys/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { envoyCounts } from '../../src/compat/envoy-ring.js';
 import { EnvoyMaglev, envoyRing } from '../../src/compat/index.js';
@@ -184,13 +184,13 @@ function filledByTheBook(hosts: readonly { id: string; weight: number }[], table
   return table as string[];
 }
 
-test('a Maglev table matches the reference algorithm for any weights', () => {
+test('a Maglev table matches the reference algorithm for any weights', async () => {
   const hosts = fc.uniqueArray(fc.record({ id: fc.domain(), weight: fc.integer({ min: 1, max: 12 }) }), {
     selector: ({ id }) => id,
     minLength: 1,
     maxLength: 12,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(hosts, fc.constantFrom(17, 101, 1009), (list, tableSize) => {
       const ours = EnvoyMaglev.of(list, { tableSize }).table();
       expect(ours.map(({ id }) => id)).toEqual(filledByTheBook(list, tableSize));
@@ -204,9 +204,9 @@ test('the number of points follows the running sum: four equal hosts in a ring o
   expect(envoyCounts(equal, 1024, 8_388_608)).toEqual([256, 256, 256, 256]);
 });
 
-test('counting up to the running sum one by one, as Envoy does, gives the same numbers', () => {
+test('counting up to the running sum one by one, as Envoy does, gives the same numbers', async () => {
   const weights = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(weights, fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 1, max: 3000 }), (list, x, y) => {
       const [minimum, maximum] = [Math.min(x, y), Math.max(x, y)];
       const sum = list.reduce((a, b) => a + b, 0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type CompatDialect,
@@ -61,8 +61,8 @@ describe.each(named)('%s', (_, dialect) => {
   const servers = Array.from({ length: 12 }, (_, i) => ({ id: `10.0.0.${i}:${11_205 + i}`, weight: 1 + (i % 3) }));
   const ring = Ring.of(servers, { dialect });
 
-  test('a string hashes as its UTF-8 bytes, to an integer position below 2^32', () => {
-    fc.assert(
+  test('a string hashes as its UTF-8 bytes, to an integer position below 2^32', async () => {
+    await fc.assert(
       fc.property(text, (key) => {
         const bytes = new TextEncoder().encode(key);
         const position = dialect.position(key);

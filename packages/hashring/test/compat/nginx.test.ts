@@ -14,7 +14,7 @@ describe('nginx 1.22.1 sends every key where the real one does', () => {
 /** The points of a server, each CRC taken of all its bytes at once. */
 function chained(address: string, count: number): number[] {
   const points: number[] = [];
-  for (let previous = 0; points.length < count; ) {
+  for (let previous = 0; points.length < count;) {
     const bytes = new Uint8Array([...new TextEncoder().encode(address), 0, 0, 0, 0]);
     new DataView(bytes.buffer).setUint32(bytes.length - 4, previous, true);
     points.push((previous = crc32(bytes)));

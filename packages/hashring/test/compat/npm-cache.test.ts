@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { LookupCache } from '../../src/compat/npm-cache.js';
 
 describe('the lookup cache', () => {
-  test('returns stored values and stays within its size', () => {
+  test('returns stored values and stays within its size', async () => {
     const asked = fc.array(fc.integer({ min: 0, max: 30 }).map(String), { maxLength: 300 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 20 }), asked, (size, keys) => {
         const recent = new LookupCache(size);
         for (const key of keys) {

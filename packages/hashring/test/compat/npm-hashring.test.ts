@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 // @ts-expect-error It has no types.
 import Untyped from 'hashring';
 import { describe, expect, test } from 'vitest';
@@ -99,20 +99,20 @@ const keys = fc.array(
 describe('matches npm hashring 3.2.0', () => {
   test('the original is that version', () => expect(Original.version).toBe(NpmHashring.version));
 
-  test('for any servers, weights, options and keys', { tags: 'extended' }, () => {
-    fc.assert(
+  test('for any servers, weights, options and keys', { tags: 'extended' }, async () => {
+    await fc.assert(
       fc.property(servers, options, keys, (s, o, k) => expectSame(...both(s, undefined, o), k)),
       { numRuns: 300 },
     );
   });
 
-  test('after any series of add, remove and swap', { tags: 'extended' }, () => {
+  test('after any series of add, remove and swap', { tags: 'extended' }, async () => {
     const change = fc.oneof(
       fc.record({ op: fc.constant('add' as const), servers }),
       fc.record({ op: fc.constant('remove' as const), at: fc.nat({ max: 40 }) }),
       fc.record({ op: fc.constant('swap' as const), at: fc.nat({ max: 40 }), to: server }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(servers, fc.array(change, { maxLength: 6 }), keys, (first, changes, k) => {
         const [ours, original] = both(first);
         for (const c of changes) {
@@ -193,14 +193,14 @@ describe('matches npm hashring 3.2.0', () => {
 });
 
 describe('the dialect is the same ring', () => {
-  test('for any servers and weights', () => {
+  test('for any servers and weights', async () => {
     const servers = fc.uniqueArray(fc.record({ id: server, weight: fc.integer({ min: 1, max: 9 }) }), {
       selector: ({ id }) => id,
       minLength: 1,
       maxLength: 25,
     });
     const options = fc.record({ vnodeCount: fc.integer({ min: 1, max: 60 }), replicas: fc.constantFrom(3, 4) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         servers,
         options,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   float32Digests,
@@ -105,9 +105,9 @@ describe('each rule is what exact fractions, rounded where the C and Python prog
     ['hash_ring', hashRingDigests, exactly.integers],
     ['uhashring', uhashringDigests, exactly.integers],
     ['npm hashring', (share) => npmHashringDigests(share, 40), exactly.npm],
-  ])('%s', (_, ours, exact) => {
+  ])('%s', async (_, ours, exact) => {
     for (const n of upTo1000) expect(ours(equal(n)), `n = ${n}`).toBe(exact(equal(n)));
-    fc.assert(
+    await fc.assert(
       fc.property(shares, (share) => {
         expect(ours(share)).toBe(exact(share));
       }),

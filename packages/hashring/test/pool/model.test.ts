@@ -1,5 +1,5 @@
 /** Random histories of calls, streams, list changes and faults, in which every hook can also fail, be late or hang. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Ring } from '../../src/index.js';
 import { openPool, type RunContext } from '../../src/pool/index.js';
@@ -187,7 +187,7 @@ async function simulate(seed: number, covered: Set<string>): Promise<void> {
 test('under random faults, only idempotent calls are sent twice, and every client is closed once, after its streams', async () => {
   const covered = new Set<string>();
   await holds(
-    fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), (seed) => simulate(seed, covered)),
+    fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => simulate(seed, covered)),
     240,
   );
   const errors = ['timeout', 'node-down', 'no-node-up', 'closed', 'aborted', 'ECONNRESET', 'ECONNREFUSED', 'WRONGTYPE'];

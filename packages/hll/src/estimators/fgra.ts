@@ -116,7 +116,7 @@ function phi(z: number, zz: number): number {
   let last = psi(power, before);
   let sum = next * 2 * last * weight;
 
-  for (let old = -1; sum > old; ) {
+  for (let old = -1; sum > old;) {
     before = power;
     power = next;
     old = sum;

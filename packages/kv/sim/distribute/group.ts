@@ -146,7 +146,7 @@ async function run(env: ServiceEnv): Promise<true> {
   if (chance(random, 0.3)) checker.poisoned.add(pick(random, ITEMS));
   for (const id of IDS.slice(0, 2)) join(id);
   if (chance(random, 0.3)) void clock.sleep(between(random, 0, FAULTY_MS)).then(crashLoop);
-  for (const endMs = clock.now() + FAULTY_MS; clock.now() < endMs; ) {
+  for (const endMs = clock.now() + FAULTY_MS; clock.now() < endMs;) {
     await clock.sleep(between(random, 1, 1_000));
     const running = steady().filter(({ process }) => process.state === 'running');
     if (running.length < 2) join(pick(random, IDS));

@@ -14,7 +14,7 @@ export async function* pagesOf(
   options: ReadOptions | undefined,
 ): AsyncGenerator<RangeResponse, void> {
   let remaining = request.limit ?? Number.POSITIVE_INFINITY;
-  for (let next = request; ; ) {
+  for (let next = request; ;) {
     const page: RangeResponse = await backend.execute({ ...next, limit: Math.min(pageSize, remaining) }, options);
     const revision = next.revision ?? page.revision;
     const last: KeyValue | undefined = page.entries.at(-1);

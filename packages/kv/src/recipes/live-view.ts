@@ -90,7 +90,7 @@ export class RangeView<T> implements LiveView<T> {
   }
 
   async *#values(loop: { readonly isLeft: boolean }): AsyncGenerator<T, void> {
-    for (let seen: unknown; !loop.isLeft && !this.#follower.isClosed; ) {
+    for (let seen: unknown; !loop.isLeft && !this.#follower.isClosed;) {
       const { latest, changed } = this.#follower;
       if (latest === seen) {
         await changed.promise;

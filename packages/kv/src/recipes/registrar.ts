@@ -66,7 +66,7 @@ export class Registrar {
     const { key, timing } = this.settings;
     const lease = await grantLease(context, timing, call);
     try {
-      for (let current: KeyValue | null = null; ; ) {
+      for (let current: KeyValue | null = null; ;) {
         const request: TxnRequest = { ...putOver(current, key, value, lease), failure: [{ type: 'range', key }] };
         const { succeeded, revision, responses } = await context.backend.execute(request, call);
         if (succeeded) return this.recordWrite(lease, value, revision, current);

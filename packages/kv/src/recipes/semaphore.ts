@@ -163,7 +163,7 @@ class Admission {
     const { signal, checkKeys } = contender;
     const isEarlier = (entry: KeyValue): boolean =>
       isContender(this.#name, entry) && entry.createRevision < queued.token;
-    for (let before = Number.POSITIVE_INFINITY; ; ) {
+    for (let before = Number.POSITIVE_INFINITY; ;) {
       const startMs = clock.now();
       const all = await backend.execute({ type: 'range', ...rangeUnder(this.#name) }, { signal });
       checkKeys?.(all.entries);

@@ -82,7 +82,7 @@ export class History {
   /** Returns the first position that satisfies a condition that stays true once it is true, or `end`. */
   search(isReached: (position: number) => boolean): number {
     let low = this.start;
-    for (let high = this.end; low < high; ) {
+    for (let high = this.end; low < high;) {
       const middle = Math.floor((low + high) / 2);
       if (isReached(middle)) {
         high = middle;

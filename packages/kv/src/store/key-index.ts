@@ -57,7 +57,7 @@ export class KeyIndex {
   seek(key: Uint8Array): Cursor {
     const { leaves, versions } = this;
     let leaf = 0;
-    for (let high = leaves.length - 1; leaf < high; ) {
+    for (let high = leaves.length - 1; leaf < high;) {
       const middle = (leaf + high + 1) >>> 1;
       if (compareBytes(leaves[middle]!.lowerBound, key) <= 0) {
         leaf = middle;
@@ -69,7 +69,7 @@ export class KeyIndex {
     const { slots, abbreviations, length, prefixLength } = leaves[leaf]!;
     const abbreviation = abbreviate(key, prefixLength, key.length);
     let at = 0;
-    for (let high = length; at < high; ) {
+    for (let high = length; at < high;) {
       const middle = (at + high) >>> 1;
       const order = abbreviations[middle]! - abbreviation || versions.compareKey(slots[middle]!, key);
       if (order === 0) return { leaf, at: middle, slot: slots[middle]! };

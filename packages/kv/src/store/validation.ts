@@ -85,7 +85,7 @@ const distinct = (keys: Uint8Array[]): Uint8Array[] =>
 
 function includesAny(range: KeyRange, sortedKeys: readonly Uint8Array[]): boolean {
   let low = 0;
-  for (let high = sortedKeys.length; low < high; ) {
+  for (let high = sortedKeys.length; low < high;) {
     const middle = (low + high) >>> 1;
     if (compareBytes(sortedKeys[middle]!, range.key) >= 0) {
       high = middle;

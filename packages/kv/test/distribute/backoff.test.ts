@@ -21,7 +21,7 @@ function setUp() {
     const startMs = clock.now();
     for (alarm.reset(); holds(); alarm.reset()) {
       expect(clock.pending.wakers).toBe(1);
-      for (const before = wakes; wakes === before; ) clock.advance(1_000);
+      for (const before = wakes; wakes === before;) clock.advance(1_000);
     }
     return (clock.now() - startMs) / 1000;
   }

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { inChunks } from '@dsys/machine-kit';
 import { openLog } from '@dsys/wal/file';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { reported, storeIn } from '../../src/driver/backup/backup-source.js';
 import { decode, encode } from '../../src/etcd/proto/index.js';
@@ -199,7 +199,7 @@ describe('pages', () => {
       byte: fc.oneof(fc.nat(16), fc.nat(255)),
     });
     const outcomes = { refused: 0, accepted: 0 };
-    const property = fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 6 }), async (edits) => {
+    const property = fc.property(fc.array(edit, { minLength: 1, maxLength: 6 }), async (edits) => {
       const file = Buffer.from(original);
       for (const { page, offset, byte } of edits) file[page * PAGE_BYTES + offset] = byte;
       try {

@@ -125,7 +125,7 @@ export function apiTests(f: Fixture): void {
 
     test('concurrent compareAndSet loops lose no increment', async () => {
       const increment = async (kv: typeof f.kv) => {
-        for (let done = false; !done; ) {
+        for (let done = false; !done;) {
           const entry = await kv.get(k('n'));
           done = await kv.compareAndSet(k('n'), entry, `${(entry?.json<number>() ?? 0) + 1}`);
         }

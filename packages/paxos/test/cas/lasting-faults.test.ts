@@ -218,7 +218,7 @@ test('with ballots of 100 ms, a node takes over keys only after 2 s', () => {
 /** Fires n1's timers for 60 s, or until a request ends. Only polls among `responding` arrive, so no key can migrate. */
 function pollUntilEnd(harness: Harness, ref: number, responding: readonly string[]): string | null {
   const isPoll = ({ type }: CasPart) => type === 'greeting' || type === 'adopted';
-  for (const endMs = harness.now + 60_000; harness.now < endMs && harness.outcome(ref) === null; ) {
+  for (const endMs = harness.now + 60_000; harness.now < endMs && harness.outcome(ref) === null;) {
     harness.wake('n1');
     for (const id of responding) harness.flush(id);
     while (harness.mail.length > 0) {

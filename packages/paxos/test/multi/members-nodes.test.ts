@@ -19,7 +19,7 @@ test('a retrying client is always served while all three nodes are replaced one 
     while (!isOver) {
       const word = `${said.length}`;
       const { bytes } = session.command(bytesOf(word));
-      for (let outcome = ''; outcome !== 'applied'; ) {
+      for (let outcome = ''; outcome !== 'applied';) {
         await new Promise((resolve) => setImmediate(resolve));
         const leader = [...cluster.nodes.values()].find((node) => node.status().role === 'leader');
         if (leader !== undefined)

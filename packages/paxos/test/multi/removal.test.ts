@@ -99,7 +99,7 @@ function elected() {
   };
   /** Delivers all messages, but completes only the writes of the nodes in `flushing`. */
   const runFor = (ms: number, flushing: readonly string[]) => {
-    for (const end = harness.now + ms; harness.now < end; ) {
+    for (const end = harness.now + ms; harness.now < end;) {
       harness.wake('n1');
       while (harness.mail.length > 0) {
         harness.deliver();

@@ -9,7 +9,7 @@ function cluster() {
   harness.settle();
   /** Runs one node and the leader with hints. The leader's messages do not arrive. */
   const passWithHints = (ms: number, id: string, peer: string, maxSilenceMs = 10_000): void => {
-    for (const end = harness.now + ms; harness.now < end; ) {
+    for (const end = harness.now + ms; harness.now < end;) {
       harness.now += 100;
       harness.step(id, { type: 'slowLink', peer, maxSilenceMs });
       for (const envelope of harness.take({ to: 'n1' })) harness.deliver(envelope);

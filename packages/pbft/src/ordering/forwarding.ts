@@ -168,7 +168,7 @@ const firstOfBundle = ({ request, digest }: PendingRequest): string => request.b
 /** Sends requests together with their vouches. */
 function relay(s: PbftState, to: NodeId, waiting: readonly PendingRequest[], out: Outputs): void {
   const all = waiting.map(({ request }) => request);
-  for (let from = 0; from < all.length; ) {
+  for (let from = 0; from < all.length;) {
     const requests = all.slice(from, fitting(s, all, from));
     out.push({ type: 'send', to, message: { type: 'vouch', vouches: vouchesFor(s, requests), requests } });
     from += requests.length;

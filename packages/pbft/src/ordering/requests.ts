@@ -343,7 +343,7 @@ function nextBatch(s: PbftState): readonly Request[] {
 
 /** Sends requests, in as many messages as the batch limits require. */
 export function forward(s: PbftState, to: readonly string[], requests: readonly Request[], out: Outputs): void {
-  for (let from = 0; from < requests.length; ) {
+  for (let from = 0; from < requests.length;) {
     const end = fitting(s, requests, from);
     out.push({ type: 'send', to, message: { type: 'requests', requests: requests.slice(from, end) } });
     from = end;

@@ -51,7 +51,7 @@ export function write(s: PbftState, now: number, out: Outputs): void {
 
   const marks = isFull ? s.queuedWrites.filter((mark) => isAttemptedWhenFull(s, mark)) : s.queuedWrites;
   s.queuedWrites = isFull ? s.queuedWrites.filter((mark) => !isAttemptedWhenFull(s, mark)) : [];
-  for (let from = 0; from < marks.length; ) {
+  for (let from = 0; from < marks.length;) {
     let end = from + 1;
     const isAlone = isCompaction(s, marks[from]!);
     while (end < marks.length && !isAlone && !isCompaction(s, marks[end]!) && isSameKind(marks[from]!, marks[end]!)) {

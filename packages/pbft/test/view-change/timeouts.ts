@@ -35,7 +35,7 @@ export function settleWith(harness: Harness, isLost: Loss): void {
 /** Advances the clock by `ms` in steps of 100 ms. Messages and writes take no time. */
 export function runFor(harness: Harness, ms: number, isLost: Loss = () => false): void {
   settleWith(harness, isLost);
-  for (const end = harness.now + ms; harness.now < end; ) {
+  for (const end = harness.now + ms; harness.now < end;) {
     harness.now += 100;
     for (const id of harness.cluster.ids) harness.step(id, { type: 'timeout' });
     settleWith(harness, isLost);

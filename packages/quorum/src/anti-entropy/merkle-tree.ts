@@ -180,7 +180,7 @@ export const leafHash = (tree: Tree, peer: NodeId, leaf: number): number =>
 /** Returns the indexes at which two hash lists differ. Both lists must be sorted by index. */
 export function differing(a: readonly TreeNodeHash[], b: readonly TreeNodeHash[]): number[] {
   const places: number[] = [];
-  for (let i = 0, j = 0; i < a.length || j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length || j < b.length;) {
     const [ours, theirs] = [a[i]?.place ?? FAN_OUT, b[j]?.place ?? FAN_OUT];
     if (ours !== theirs || a[i]!.sum !== b[j]!.sum) places.push(Math.min(ours, theirs));
     if (ours <= theirs) i++;

@@ -98,7 +98,7 @@ export function withWrite(
 /** Merges two records. A sibling that only one record has is dropped if the other's version vector covers it. */
 export function mergeVersions(a: Versions, b: Versions): Versions {
   const siblings: Sibling[] = [];
-  for (let i = 0, j = 0; i < a.siblings.length || j < b.siblings.length; ) {
+  for (let i = 0, j = 0; i < a.siblings.length || j < b.siblings.length;) {
     const ours = a.siblings[i];
     const theirs = b.siblings[j];
     const order = ours === undefined ? 1 : theirs === undefined ? -1 : compareDots(ours, theirs);

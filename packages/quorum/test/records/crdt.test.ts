@@ -1,7 +1,7 @@
 /** The CRDTs: counters, sets and maps. */
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { QuorumNode } from '../../src/driver/index.js';
 import {
@@ -78,8 +78,8 @@ function play(rule, all) {
 }
 
 describe.each(['counter', 'set', 'map'])('a %s', (rule) => {
-  test('merges commutatively, associatively and idempotently', () => {
-    fc.assert(
+  test('merges commutatively, associatively and idempotently', async () => {
+    await fc.assert(
       fc.property(steps, (all) => {
         const replicas = play(rule, all).replicas.filter((each) => each !== null);
         for (const a of replicas)
@@ -95,8 +95,8 @@ describe.each(['counter', 'set', 'map'])('a %s', (rule) => {
   });
 });
 
-test('a counter equals the sum of all increments', () => {
-  fc.assert(
+test('a counter equals the sum of all increments', async () => {
+  await fc.assert(
     fc.property(steps, (given) => {
       const all = given.filter(({ kind }) => kind !== 'clear');
       const merged = play('counter', all).replicas.filter((each) => each !== null);
@@ -107,8 +107,8 @@ test('a counter equals the sum of all increments', () => {
   );
 });
 
-test('Q5: a set or map update replaces only the entries of its own element that its replica has seen', () => {
-  fc.assert(
+test('Q5: a set or map update replaces only the entries of its own element that its replica has seen', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const set = play('set', all);
       const map = play('map', all);

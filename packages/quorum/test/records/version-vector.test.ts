@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { mergeVersions, withWrite } from '../../src/records/version-vector.js';
 
@@ -34,8 +34,8 @@ function play(all) {
   return { replicas: replicas.filter((each) => each !== null), written };
 }
 
-test('merging is order-independent and idempotent', () => {
-  fc.assert(
+test('merging is order-independent and idempotent', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const { replicas } = play(all);
       for (const a of replicas) {
@@ -52,8 +52,8 @@ test('merging is order-independent and idempotent', () => {
   );
 });
 
-test('exactly the writes that were not replaced survive', () => {
-  fc.assert(
+test('exactly the writes that were not replaced survive', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const { replicas, written } = play(all);
       if (replicas.length === 0) return;

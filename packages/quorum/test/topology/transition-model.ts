@@ -81,7 +81,7 @@ export function checkTransition({ members, targets, n, key, requests, losses, wi
   /** Whether the nodes reach the target by themselves. */
   function settles(start) {
     const path = new Set();
-    for (let state = start; !settling.has(nodesKeyOf(state)); ) {
+    for (let state = start; !settling.has(nodesKeyOf(state));) {
       if (path.has(nodesKeyOf(state))) return false;
       path.add(nodesKeyOf(state));
       const [step] = nodeSteps(state);

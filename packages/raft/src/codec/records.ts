@@ -69,7 +69,7 @@ export function decodeRecord(bytes: Uint8Array): RaftRecord {
 function encodeEntries(record: Entries, encoded: Uint8Array[]): void {
   const { entries } = record;
   assert(entries.length > 0, 'a record of entries has entries');
-  for (let from = 0; from < entries.length; ) {
+  for (let from = 0; from < entries.length;) {
     let to = from;
     let bytes = 0;
     for (; to < entries.length && to - from < MAX_ENTRIES && bytes < RECORD_BYTES; to++) {

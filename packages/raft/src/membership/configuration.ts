@@ -58,7 +58,7 @@ function faultOf(field: ConfigurationFault['field'], members: readonly Member[])
 
 function votingLearner(voters: readonly Member[], learners: readonly Member[]): ConfigurationFault | null {
   // Both lists are sorted, so one merge pass is enough.
-  for (let i = 0, j = 0; i < voters.length && j < learners.length; ) {
+  for (let i = 0, j = 0; i < voters.length && j < learners.length;) {
     const [voter, learner] = [voters[i]!.id, learners[j]!.id];
     if (voter === learner) return { field: 'learners', expected: 'disjoint from the voters', found: learner };
     if (voter < learner) {

@@ -116,7 +116,7 @@ function persistLog(s: RaftState, last: Saved, withEntries: boolean, now: number
 /** Splits the entries `from..to` into records that fit the storage's size limit, if it has one. */
 function entriesWithin({ log, settings }: RaftState, from: number, to: number): RaftRecord[] {
   const records: RaftRecord[] = [];
-  for (let first = from; first <= to; ) {
+  for (let first = from; first <= to;) {
     const end = Math.min(to, log.batchEnd(first, settings.entryBytes ?? Number.POSITIVE_INFINITY, to));
     records.push({ type: 'entries', entries: log.slice(first, end) });
     first = end + 1;

@@ -12,7 +12,7 @@ import {
   type RaftRecord,
 } from '@dsys/raft';
 import { describeFormat, toHex } from '@dsys/scenario-kit/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { configurations, logs, messages, records } from '../arbitraries.js';
 import { entry, GROUP, JOINT, MESSAGES, RECORDS, THREE } from '../samples.js';
@@ -45,8 +45,8 @@ describeFormat('records', {
 });
 
 describe('message codec properties', () => {
-  test('random messages round-trip', () => {
-    fc.assert(
+  test('random messages round-trip', async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(decodeMessage(GROUP, encode(message))).toEqual(message);
       }),
@@ -56,8 +56,8 @@ describe('message codec properties', () => {
 });
 
 describe('record codec properties', () => {
-  test('random records round-trip in order', () => {
-    fc.assert(
+  test('random records round-trip in order', async () => {
+    await fc.assert(
       fc.property(fc.array(records, { maxLength: 4 }), (list) => {
         expect(encodeRecords(list).map(decodeRecord)).toEqual(list);
       }),
@@ -93,8 +93,8 @@ describe('configuration codec properties', () => {
   ))
     test(law.name, law.check);
 
-  test('random configurations round-trip', () => {
-    fc.assert(
+  test('random configurations round-trip', async () => {
+    await fc.assert(
       fc.property(configurations, (configuration) => {
         expect(decodeConfiguration(encodeConfiguration(configuration))).toEqual(configuration);
       }),
@@ -124,8 +124,8 @@ describe('memory', () => {
     expect(message.entries[0]!.bytes.buffer).toBe(frame.buffer);
   });
 
-  test('encoding a message retains no extra copy of its entries', () => {
-    fc.assert(
+  test('encoding a message retains no extra copy of its entries', async () => {
+    await fc.assert(
       fc.property(logs, (entries) => {
         const [first] = entries;
         const message = {

@@ -1,6 +1,6 @@
 /** Checks the planned steps against a reference implementation that enumerates all quorums. */
 import type { Configuration, Member } from '@dsys/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { configurationFault } from '../../src/membership/configuration.js';
 import { checkTarget, leaveJoint, nextStep } from '../../src/membership/membership-plan.js';
@@ -108,11 +108,11 @@ test('the reference implementation detects disjoint quorums when two voters chan
 
 test('random changes of up to nine nodes reach their target, and no ID has two incarnations at once', {
   tags: 'extended',
-}, () => {
+}, async () => {
   const ids = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i'];
   const parts = fc.array(fc.constantFrom('', 'v', 'v', 'l', 'V', 'L'), { minLength: 9, maxLength: 9 });
   let replaced = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(parts, parts, (before, after) => {
       const of = (list: readonly string[], which: string, isNew: boolean): Member[] =>
         ids.flatMap((id, i) =>

@@ -1,5 +1,5 @@
 import type { Configuration } from '@dsys/raft';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { allMembers, hasQuorum, isVoter, majority, memberOf, quorumIndex } from '../../src/membership/quorum.js';
 import { member } from '../samples.js';
@@ -55,10 +55,10 @@ test('quorumIndex matches the reference for indices 0..2 with up to four voters 
     }
 });
 
-test('quorumIndex matches the reference for up to 101 voters and random indices', { tags: 'extended' }, () => {
+test('quorumIndex matches the reference for up to 101 voters and random indices', { tags: 'extended' }, async () => {
   const ids = Array.from({ length: 130 }, (_, i) => `n${i}`);
   const some = fc.shuffledSubarray(ids, { minLength: 1, maxLength: 130 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       some,
       fc.option(some),

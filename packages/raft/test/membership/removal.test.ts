@@ -108,7 +108,7 @@ function elected(count: number) {
   const change = (voters: string) => harness.change('n1', voters);
   const voters = () => harness.state('n1').configuration.voters.map(({ id }) => id);
   const runFor = (ms: number, ids = harness.ids) => {
-    for (const end = harness.now + ms; harness.now < end; ) {
+    for (const end = harness.now + ms; harness.now < end;) {
       for (const id of ids) if (id !== 'n1') harness.wake(id, harness.now); // Retries the writes that a full disk refused.
       harness.heartbeat('n1', ids);
     }
@@ -220,7 +220,7 @@ test('promoting a learner that has every entry but has stopped ends as not-caugh
   harness.elect('n1');
   const change = (voters: string, learners: string, running: readonly string[]) => {
     const ref = harness.change('n1', voters, learners);
-    for (const end = harness.now + STALLED_MS; harness.now < end; ) harness.heartbeat('n1', running);
+    for (const end = harness.now + STALLED_MS; harness.now < end;) harness.heartbeat('n1', running);
     return harness.outcome('n1', ref);
   };
 

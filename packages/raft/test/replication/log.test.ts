@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogEntry } from '../../src/index.js';
 import { RaftLog, sizeOf } from '../../src/replication/log.js';
@@ -14,13 +14,13 @@ class Plain {
   }
 }
 
-test('R22: bytesBetween matches the reference after any truncation and compaction', () => {
+test('R22: bytesBetween matches the reference after any truncation and compaction', async () => {
   const act = fc.record({
     what: fc.constantFrom('append', 'append', 'append', 'truncate', 'trim', 'restart'),
     size: fc.nat(40),
     at: fc.double({ min: 0, max: 1, noNaN: true }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
       const log = new RaftLog();
       const plain = new Plain();

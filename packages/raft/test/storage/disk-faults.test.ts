@@ -71,7 +71,7 @@ test('a leader with a full disk transfers leadership even under constant reads (
   const harness = new Harness(3);
   harness.elect('n1');
   const settle = (): void => {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       while (harness.mail.length > 0) harness.deliver(harness.mail.shift()!);
       if (harness.state('n1').role === 'leader' && harness.node('n1').writing.length > 0) harness.refuse('n1');
       for (const id of harness.ids) harness.flush(id);

@@ -118,7 +118,7 @@ test.each([
 test('a new leader that has had a late vote still leads after a silent timeout', () => {
   const harness = new Harness();
   const silentFor = (ms: number) => {
-    for (const end = harness.now + ms; harness.now < end; ) harness.wake('n1', harness.now + 10);
+    for (const end = harness.now + ms; harness.now < end;) harness.wake('n1', harness.now + 10);
     return harness.state('n1').role;
   };
   const electByN2 = () => {

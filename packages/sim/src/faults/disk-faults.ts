@@ -5,8 +5,7 @@ import type { MemoryDisk } from '@dsys/wal';
  * is corrupted (`rot`).
  */
 export type DiskFault =
-  | { readonly type: 'full' | 'roomy' | 'ioError' }
-  | { readonly type: 'rot'; readonly position: number };
+  { readonly type: 'full' | 'roomy' | 'ioError' } | { readonly type: 'rot'; readonly position: number };
 
 /** Applies a disk fault. Returns false if `rot` names a position without a durable record. */
 export function harmDisk(disk: MemoryDisk, fault: DiskFault): boolean {

@@ -19,7 +19,7 @@ export function* shrinkingPlan(
   const isExcluded = (each: LivenessPlan): boolean => system.excludesPlan?.(each) === true;
 
   // Repeat until nothing changes, because a simpler run may need fewer faults.
-  for (let before: SimulateOptions | null = null; before !== options; ) {
+  for (let before: SimulateOptions | null = null; before !== options;) {
     before = options;
     for (const simplify of simplifications(options, plan)) {
       if (replays >= maxReplays || signal?.aborted === true) break;

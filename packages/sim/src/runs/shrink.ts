@@ -154,7 +154,7 @@ class Shrinking {
     this.best = { options: this.best.options, actions: happened };
 
     // Repeat until nothing changes, because a simplified run may need fewer actions.
-    for (let before: Candidate | null = null; before !== this.best; ) {
+    for (let before: Candidate | null = null; before !== this.best;) {
       before = this.best;
       yield* this.simplify();
       yield* this.removeChunks();

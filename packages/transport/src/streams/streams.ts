@@ -220,7 +220,7 @@ export class Streams {
         const next = await stream.unlessFailed(Promise.resolve(chunks.next()));
         if (next.done === true) break;
         if (next.value?.BYTES_PER_ELEMENT !== 1) throw wrongType('each chunk of source', 'a Uint8Array', next.value);
-        for (let at = 0; at < next.value.length; ) {
+        for (let at = 0; at < next.value.length;) {
           const size = Math.min(next.value.length - at, this.maxChunkBytes, await stream.credit(offset));
           await this.sendOn(stream, { kind: 'chunk', id, offset, bytes: next.value.subarray(at, at + size) });
           at += size;

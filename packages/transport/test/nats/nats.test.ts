@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { HEAD_BYTES, readHead, wrap } from '../../src/nats/envelope.js';
 import type { NatsConnectionLike, NatsOptions, NatsTransport } from '../../src/nats/index.js';
@@ -33,10 +33,10 @@ async function pair(broker: MemoryBroker, options: Partial<NatsOptions> = {}) {
   return { a, b, close };
 }
 
-test('each ID maps to a distinct subject token', () => {
+test('each ID maps to a distinct subject token', async () => {
   expect(tokenOf('n-1_x')).toBe('n-1_x');
   expect(tokenOf('eu.n1 *>=é')).toBe('eu=2en1=20=2a=3e=3d=c3=a9');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', minLength: 1 }), (id) => {
       expect(tokenOf(id)).toMatch(/^[A-Za-z0-9_=-]+$/);
       expect(idOf(tokenOf(id))).toBe(id);
@@ -48,20 +48,20 @@ test('a non-canonical token decodes to no ID', () => {
   for (const token of ['=41', '=4', '=', '=zz', '=C3=A9', '=ff', 'n1 ', '\u00e9']) expect(idOf(token)).toBeNull();
 });
 
-test('headers round-trip, and arbitrary bytes never throw', () => {
+test('headers round-trip, and arbitrary bytes never throw', async () => {
   const numbers = fc.record({
     isByDialler: fc.boolean(),
     connectionId: fc.nat({ max: 2 ** 48 - 1 }),
     sequence: fc.nat({ max: 2 ** 32 - 1 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, fc.uint8Array({ minLength: 1 }), (head, message) => {
       const bytes = wrap(head, message);
       expect(readHead(bytes)).toEqual(head);
       expect([...bytes.subarray(HEAD_BYTES)]).toEqual([...message]);
     }),
   );
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void readHead(bytes)));
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => void readHead(bytes)));
   expect(readHead(wrap({ isByDialler: true, connectionId: 1, sequence: 0 }, new Uint8Array(0)))).toBeNull();
 });
 

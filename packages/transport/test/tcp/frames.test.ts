@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FrameReader, goodbye, heartbeat, writeLength } from '../../src/tcp/frames.js';
 import { fuzzFrames } from './fuzz.js';
@@ -34,10 +34,10 @@ const announced = (length: number): Uint8Array => {
 };
 
 describe('frames on a stream', () => {
-  test('are decoded intact and in order, wherever the stream is split', () => {
+  test('are decoded intact and in order, wherever the stream is split', async () => {
     const body = fc.uint8Array({ maxLength: 60 });
     const piece = fc.oneof(body, fc.constant('beat' as const));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 30 }),
         fc.array(fc.integer({ min: 1, max: 70 }), { minLength: 1 }),
@@ -96,8 +96,8 @@ describe('frames on a stream', () => {
     expect(frames[0]).toHaveLength(20_000);
   });
 
-  test('a small frame that is kept pins at most 16 KiB, a large one four times its size', () => {
-    fc.assert(
+  test('a small frame that is kept pins at most 16 KiB, a large one four times its size', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 30_000 }), { minLength: 1, maxLength: 12 }), (sizes) => {
         const { reader, frames } = reading(30_000);
         reader.push(new Uint8Array(framed(...sizes.map((size) => new Uint8Array(size)))));

@@ -11,7 +11,7 @@ export function fuzzFrames({ frames, seed }: { frames: number; seed: number }): 
   const random = new Random(seed);
   let handedOut = 0;
   let faults = 0;
-  for (let left = frames; left > 0; ) {
+  for (let left = frames; left > 0;) {
     const count = Math.min(left, 1 + random.below(200));
     left -= count;
     const stream = streamOf(count, random);
@@ -28,7 +28,7 @@ export function fuzzFrames({ frames, seed }: { frames: number; seed: number }): 
         isOver = true;
       },
     });
-    for (let at = 0; at < stream.length; ) {
+    for (let at = 0; at < stream.length;) {
       const size = random.below(4) === 0 ? 1 + random.below(8) : 1 + random.below(20_000);
       reader.push(new Uint8Array(stream.subarray(at, at + size)));
       at += size;

@@ -85,7 +85,7 @@ describe('lanes', () => {
     for (let i = 0; i < 4; i++) n1.send('n2', new Uint8Array(7 << 20).fill(1), 'bulk');
     // Wait until the kernel buffers are full.
     const held = (): number => n1.peers()[0]!.bulkBytes;
-    for (let before = -1; before !== held(); ) {
+    for (let before = -1; before !== held();) {
       before = held();
       await sleep(30);
     }

@@ -50,7 +50,7 @@ test.each(Array.from({ length: 4 * scale }, (_, i) => [i + 1]))(
         ),
       ]);
       for (let flips = random.below(4); flips > 0; flips--) bytes[random.below(bytes.length)]! ^= 1 << random.below(8);
-      for (let at = 0; at < bytes.length; ) {
+      for (let at = 0; at < bytes.length;) {
         const size = 1 + random.below(bytes.length);
         stranger.socket.write(bytes.subarray(at, at + size));
         at += size;

@@ -70,7 +70,7 @@ export interface LeasedFile {
 /** Rule 1: returns `true` as soon as `hasChanged` does, or `false` if a call that started after `WATCH_MS` does not. */
 export async function watchForChange(clock: LeaseClock, hasChanged: () => Promise<boolean>): Promise<boolean> {
   const end = clock.now() + WATCH_MS;
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     await clock.sleep(POLL_MS);
     isLast = clock.now() >= end;
     if (await hasChanged()) return true;

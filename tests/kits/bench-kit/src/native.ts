@@ -50,8 +50,7 @@ export function native(
 }
 
 type Program =
-  | { readonly absent: string }
-  | { readonly absent: null; readonly compiler: string; readonly path: string };
+  { readonly absent: string } | { readonly absent: null; readonly compiler: string; readonly path: string };
 
 /** Compiled once per process, into a git-ignored directory. */
 let program: Program | undefined;

@@ -158,7 +158,7 @@ export class WideArea {
     const event: Event = { atMs, task };
     const { events } = this;
     let low = 0;
-    for (let high = events.length; low < high; ) {
+    for (let high = events.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (events[middle]!.atMs > atMs) {
         low = middle + 1;

@@ -69,7 +69,7 @@ export const statusCommand: CommandSpec<StatusOptions> = {
       context,
       connection,
       async (kv, settings) => {
-        for (let members: readonly EtcdMember[] = []; ; ) {
+        for (let members: readonly EtcdMember[] = []; ;) {
           const found = await collectStatuses(kv, settings, members);
           members = found.members;
           const [listed, others] = rowsOf(found);

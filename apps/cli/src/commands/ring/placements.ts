@@ -67,14 +67,7 @@ export const weightUnitOption = (): Option =>
   );
 
 export type StrategyName =
-  | 'ring'
-  | 'rendezvous'
-  | 'maglev'
-  | 'jump'
-  | 'jump-back'
-  | 'envoy-maglev'
-  | 'redis-cluster'
-  | 'kafka';
+  'ring' | 'rendezvous' | 'maglev' | 'jump' | 'jump-back' | 'envoy-maglev' | 'redis-cluster' | 'kafka';
 
 /** A placement of the listed nodes. */
 export interface Placed {

@@ -11,14 +11,7 @@ import { keyBytes } from '@dsys/hash';
  * stored as one of them.
  */
 export type ParquetType =
-  | 'BOOLEAN'
-  | 'INT32'
-  | 'INT64'
-  | 'INT96'
-  | 'FLOAT'
-  | 'DOUBLE'
-  | 'BYTE_ARRAY'
-  | 'FIXED_LEN_BYTE_ARRAY';
+  'BOOLEAN' | 'INT32' | 'INT64' | 'INT96' | 'FLOAT' | 'DOUBLE' | 'BYTE_ARRAY' | 'FIXED_LEN_BYTE_ARRAY';
 
 /** The types in the order of `parquet.thrift`. */
 export const PARQUET_TYPES: readonly ParquetType[] = [

@@ -111,7 +111,7 @@ export function readDump(chunks: Iterable<RedisBloomChunk>): Dump {
   let piece = 0;
   let from = 0;
   for (const { bytes } of dump.layers) {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const taken = pieces[piece]!.subarray(from, from + bytes.length - at);
       bytes.set(taken, at);
       at += taken.length;

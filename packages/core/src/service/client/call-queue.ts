@@ -248,7 +248,7 @@ export class CallQueue {
     this.drops = 0;
 
     let kept: Waiting | null = null;
-    for (let call = this.first; call !== null && this.drops < MAX_DROPS_PER_TURN; ) {
+    for (let call = this.first; call !== null && this.drops < MAX_DROPS_PER_TURN;) {
       const { deadline, next }: Waiting = call;
       if (deadline.signal?.aborted) {
         this.drop(this.removeAfter(kept), 'aborted');

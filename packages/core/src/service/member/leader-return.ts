@@ -32,10 +32,7 @@ interface Offer {
 }
 
 type Message =
-  | Offer
-  | { readonly type: 'accept'; readonly round: number }
-  | { readonly type: 'ping' }
-  | { readonly type: 'pong' };
+  Offer | { readonly type: 'accept'; readonly round: number } | { readonly type: 'ping' } | { readonly type: 'pong' };
 
 const VERSION = 1;
 const IDS = f.list(f.string(255), { maxCount: MAX_MEMBERS, minItemBytes: 1 });

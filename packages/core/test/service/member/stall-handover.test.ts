@@ -24,7 +24,7 @@ function pair() {
   });
 
   function pass(ms: number): string[] {
-    for (const endMs = nowMs + ms; nowMs < endMs; ) {
+    for (const endMs = nowMs + ms; nowMs < endMs;) {
       nowMs += 250;
       follower.handover?.tick();
       leader.handover.tick();

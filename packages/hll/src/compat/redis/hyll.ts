@@ -126,7 +126,7 @@ export function writeHyll(
 }
 
 function writeRuns(writer: ByteWriter, registers: Registers): boolean {
-  for (let index = 0; index < COUNT; ) {
+  for (let index = 0; index < COUNT;) {
     const value = registers.get(index);
     if (value > MAX_RUN_VALUE) return false;
 

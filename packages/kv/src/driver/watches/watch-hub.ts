@@ -154,7 +154,7 @@ export class WatchHub implements WatcherOwner, PassOwner {
     let cost = 0;
     this.isDispatching = true;
 
-    for (let position = history.positionOf(this.dispatched.revision + 1); position < history.end; ) {
+    for (let position = history.positionOf(this.dispatched.revision + 1); position < history.end;) {
       const [revision, slot, isDelete] = [
         history.revision(position),
         history.slot(position),

@@ -1,6 +1,6 @@
 /** The lease timers of successive leaders over one state machine. The test decides when their entries are applied. */
 import { ManualClock } from '@dsys/core/driver';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { LeaseTimers } from '../../../src/driver/leases/lease-timers.js';
 import { type Command, decodeCommand, decodeResults, encodeCommand } from '../../../src/store/commands.js';
@@ -309,7 +309,7 @@ describe('a renewal', () => {
     async (ttlSeconds) => {
       const actions = fc.constantFrom('tick', 'tick', 'renew', 'commit', 'commit', 'timeout', 'handover', 'elect');
       const schedules = fc.array(fc.tuple(actions, fc.nat(9)), { minLength: 30, maxLength: 60 });
-      const property = fc.asyncProperty(schedules, async (schedule) => {
+      const property = fc.property(schedules, async (schedule) => {
         const { clock, leader, timers, tickAfter, elect, apply, idleMs } = await setUp(ttlSeconds, 2);
         const pending: { command: Command; resolve(isApplied: boolean): void }[] = [];
         leader.commit = (command) => new Promise((resolve) => pending.push({ command, resolve }));

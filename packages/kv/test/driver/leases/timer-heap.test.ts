@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerHeap } from '../../../src/driver/leases/timer-heap.js';
 
-test('the heap returns exactly the due timers after any additions, changes and removals', () => {
+test('the heap returns exactly the due timers after any additions, changes and removals', async () => {
   const step = fc.tuple(fc.constantFrom('add', 'add', 'change', 'remove'), fc.nat(), fc.nat(30));
   const property = fc.property(fc.array(step, { minLength: 80 }), (steps) => {
     const timers: { id: number; dueAt: number; position: number }[] = [];
@@ -17,5 +17,5 @@ test('the heap returns exactly the due timers after any additions, changes and r
       expect(idsOf(heap.due(dueAt))).toBe(idsOf(timers.filter((timer) => timer.dueAt <= dueAt)));
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -1,6 +1,6 @@
 /** Go clients that send an invalid `:authority`. Node.js' client can send one too, and encodes it with HPACK for us. */
 import { once } from 'node:events';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameFilter } from '../../../src/etcd/server/http2-handshake.js';
 import { ALL, bytes, eventually, serve } from './harness.js';
@@ -37,7 +37,7 @@ test('a ping before the first request is answered', async () => {
   expect(await call('Put', { key }, { ':authority': 'http://a' })).toHaveProperty('header');
 });
 
-test('for random frames, the output does not depend on how they are cut, and only one acknowledgement is removed', () => {
+test('for random frames, the output does not depend on how they are cut, and only one acknowledgement is removed', async () => {
   const byte = fc.oneof(fc.constantFrom(0, 1, 2, 3, 0x2f, 0x41, 0x7f, 0x82, 0xff), fc.nat(255));
   const frame = fc
     .tuple(fc.constantFrom(0, 1, 1, 4), fc.constantFrom(0, 1, 4, 0x2c), fc.array(byte))
@@ -56,6 +56,6 @@ test('for random frames, the output does not depend on how they are cut, and onl
     if (whole.verdict === 'invalid') repaired++;
   });
   // A failure prints the seed and the path that replay it.
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
   expect(repaired).toBeGreaterThan(0);
 });

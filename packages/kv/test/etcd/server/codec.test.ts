@@ -1,6 +1,6 @@
 /** The protobuf codec, gRPC's framing and the JSON parser. A failing property prints its seed and its shrunk input. */
 import { createRequire } from 'node:module';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   decodeStatusMessage,
@@ -24,12 +24,10 @@ import { bytes, text } from './harness.js';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 1);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
-function check(property, numRuns: number) {
-  const result = fc.check(property, { seed, numRuns: numRuns * scale });
-  if (result.failed)
-    throw new Error(`${fc.defaultReportMessage(result)}\nReplay: DSYS_SEED=${seed} npx vitest run etcd/server/codec`, {
-      cause: result.errorInstance,
-    });
+async function check(property, numRuns: number) {
+  await fc.assert(property, { seed, numRuns: numRuns * scale }).catch((cause) => {
+    throw new Error(`Replay: DSYS_SEED=${seed} npx vitest run etcd/server/codec`, { cause });
+  });
 }
 
 const SCALARS = {
@@ -97,7 +95,7 @@ function nestedTxn(depth: number) {
 }
 
 describe('protobuf', () => {
-  test('every call agrees with protobufjs and the definitions in the npm package etcd3', () => {
+  test('every call agrees with protobufjs and the definitions in the npm package etcd3', async () => {
     const fromEtcd3 = createRequire(createRequire(import.meta.url).resolve('etcd3/package.json'));
     const services = fromEtcd3('@grpc/proto-loader').loadSync(fromEtcd3.resolve('./proto/rpc.proto'), {
       keepCase: true,
@@ -123,7 +121,7 @@ describe('protobuf', () => {
         const messages = messagesOf(schemaOf(name)).filter(
           (message) => !/"(raft\w+|remaining_bytes|authRevision)":"-/.test(json(name, message)),
         );
-        check(
+        await check(
           fc.property(messages, (message) => {
             const read = theirs[`${side}Deserialize`](encode(name, message));
             expect(fromJson(name, asJson(read), 1000)).toEqual(message);
@@ -135,8 +133,8 @@ describe('protobuf', () => {
     }
   });
 
-  test('a message survives encoding, and its size is predicted', () => {
-    check(
+  test('a message survives encoding, and its size is predicted', async () => {
+    await check(
       fc.property(anyMessage, ([name, message]) => {
         const encoded = encode(name, message);
         expect(decode(name, encoded)).toEqual(message);
@@ -160,9 +158,9 @@ describe('protobuf', () => {
     expect(Math.max(...[...slices, ...texts].map(({ length }) => length))).toBeLessThan(300_000);
   });
 
-  test('damaged and random bytes are refused, or decode to a message that survives encoding', () => {
+  test('damaged and random bytes are refused, or decode to a message that survives encoding', async () => {
     let accepted = 0;
-    check(
+    await check(
       fc.property(anyRequest, edits(fc.nat(255)), fc.uint8Array(), ([name, message], changes, noise) => {
         for (const input of [damaged(encode(name, message), changes), noise]) {
           const decoded = orRefusal(() => decode(name, input));
@@ -230,8 +228,8 @@ describe('protobuf', () => {
 });
 
 describe('gRPC', () => {
-  test('messages are the same however the stream is cut', () => {
-    check(
+  test('messages are the same however the stream is cut', async () => {
+    await check(
       fc.property(fc.array(fc.uint8Array({ maxLength: 60 })), chunkSizes, (keys, sizes) => {
         const reader = new FrameReader(100);
         const messages = readAll(reader, Buffer.concat(keys.map((key) => frame('PutRequest', { key }))), sizes);
@@ -242,9 +240,9 @@ describe('gRPC', () => {
     );
   });
 
-  test('a damaged stream has the same outcome however it is cut, and the reader stays within its limit', () => {
+  test('a damaged stream has the same outcome however it is cut, and the reader stays within its limit', async () => {
     const valid = Buffer.concat([3, 0, 40].map((length) => frame('PutRequest', { key: new Uint8Array(length) })));
-    check(
+    await check(
       fc.property(edits(fc.nat(255)), chunkSizes, (changes, sizes) => {
         const [input, reader] = [damaged(valid, changes), new FrameReader(64)];
         expect(orRefusal(() => readAll(reader, input, sizes))).toEqual(
@@ -256,8 +254,8 @@ describe('gRPC', () => {
     );
   });
 
-  test('any status message survives as a legal header value', () => {
-    check(
+  test('any status message survives as a legal header value', async () => {
+    await check(
       fc.property(fc.string({ unit: fc.constantFrom(' ', '%', '4', 'a', '\n', '\0', 'é', '😀') }), (message) => {
         expect(encodeStatusMessage(message)).toMatch(/^(?! )[ -~]*(?<! )$/);
         expect(decodeStatusMessage(encodeStatusMessage(message))).toBe(message);
@@ -281,8 +279,8 @@ describe('gRPC', () => {
 });
 
 describe('JSON', () => {
-  test('messages survive, however the body is cut', () => {
-    check(
+  test('messages survive, however the body is cut', async () => {
+    await check(
       fc.property(anyMessage, fc.constantFrom('', '\r\n '), chunkSizes, ([name, message], separator, sizes) => {
         const objects = readAll(new JsonReader(1e6), bytes((json(name, message) + separator).repeat(2)), sizes);
         expect(objects.map((object) => fromJson(name, text(object), 1000))).toEqual([message, message]);
@@ -291,10 +289,10 @@ describe('JSON', () => {
     );
   });
 
-  test('damaged text and arbitrary values are refused, or give a message that survives encoding', () => {
+  test('damaged text and arbitrary values are refused, or give a message that survives encoding', async () => {
     const syntax = fc.constantFrom(...bytes('{}[]",:\\-.e019 nA='));
     let accepted = 0;
-    check(
+    await check(
       fc.property(
         anyRequest,
         edits(syntax),

@@ -16,7 +16,7 @@ async function watching(options = {}) {
 /** Reads until every watch has reached a revision, and returns the revisions of each watch's events. */
 async function revisionsUntil(watch, last: number, watches = 1) {
   const seen = new Map<bigint, number[]>();
-  for (let done = 0; done < watches; ) {
+  for (let done = 0; done < watches;) {
     const { watch_id, events, canceled } = await watch.next();
     expect(canceled).toBe(false);
     seen.set(watch_id, [...(seen.get(watch_id) ?? []), ...events.map(({ kv }) => kv.mod_revision)]);

@@ -64,7 +64,7 @@ export const decodeRecord = (bytes: Uint8Array): LogRecord => f.decodeVersioned(
 function encodeVotes(record: Votes, encoded: Uint8Array[]): void {
   const { entries } = record;
   assert(entries.length > 0, 'a record of votes has votes');
-  for (let from = 0; from < entries.length; ) {
+  for (let from = 0; from < entries.length;) {
     let to = from;
     let bytes = 0;
     for (; to < entries.length && to - from < MAX_SLOTS; to++) {

@@ -29,7 +29,7 @@ export function replicate(s: LogState, out: Outputs): void {
   assert(s.leading !== null, 'only a leader sends accept');
   const { peers } = s.leading;
 
-  for (let isMore = true; isMore; ) {
+  for (let isMore = true; isMore;) {
     isMore = false;
     let batch: { readonly first: number; readonly end: number; readonly to: NodeId[] } | null = null;
     for (const [id, peer] of peers) {

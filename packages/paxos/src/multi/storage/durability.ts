@@ -117,7 +117,7 @@ function persistVotes(s: LogState, now: number, out: Outputs): void {
   // Never record a slot as chosen before its value is on this disk.
   const chosenIndex = Math.min(s.chosenIndex, s.durableIndex);
   let highest = 0;
-  for (let bytes = 0; bytes < PERSIST_BYTES; ) {
+  for (let bytes = 0; bytes < PERSIST_BYTES;) {
     const entries = s.log.takeUnasked(s.lastId + 1, PERSIST_BYTES - bytes);
     if (entries.length === 0) break;
     for (let i = 0; i < entries.length; i++) bytes += entries[i]!.bytes.length + 32;

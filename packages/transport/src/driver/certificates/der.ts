@@ -16,7 +16,7 @@ export interface DerElement {
 
 export function elementsIn(bytes: Bytes): DerElement[] {
   const elements: DerElement[] = [];
-  for (let at = 0; at + 2 <= bytes.length; ) {
+  for (let at = 0; at + 2 <= bytes.length;) {
     // Below 128, this byte is the length. Otherwise it counts the bytes of the length.
     const first = bytes[at + 1]!;
     const start = at + 2 + Math.max(0, first - 128);

@@ -164,7 +164,7 @@ const addressesOf = ({ remoteAddress, remotePort, localAddress }: Socket): strin
 function peerChainOf(socket: SecureSocket): string {
   const chain = new Set<PeerChain>();
   // A root is its own issuer.
-  for (let next = socket.getPeerCertificate(true) ?? undefined; next?.raw && !chain.has(next); ) {
+  for (let next = socket.getPeerCertificate(true) ?? undefined; next?.raw && !chain.has(next);) {
     chain.add(next);
     next = next.issuerCertificate;
   }

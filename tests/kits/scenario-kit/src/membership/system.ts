@@ -16,8 +16,7 @@ const CLIENT_TIMEOUT_MS = 1_500;
 const LONG_OUTAGES = { everyUs: [300_000, 1_500_000], forUs: [2_000_000, 5_000_000] } as const;
 
 type Op =
-  | { readonly f: 'get'; readonly key: string }
-  | { readonly f: 'put'; readonly key: string; readonly value: string };
+  { readonly f: 'get'; readonly key: string } | { readonly f: 'put'; readonly key: string; readonly value: string };
 
 /** The `env.shared` of a run. */
 interface Shared {
