@@ -51,7 +51,7 @@ const paxos = (call: string) => {
   return dsys(['paxos', ...call.split(' ')], { env: { DSYS_PAXOS_URL: urls } });
 };
 
-describe.sequential('an instance, from nothing decided to its disks', () => {
+describe('an instance, from nothing decided to its disks', () => {
   beforeAll(async () => {
     for (const id of ['n1', 'n2', 'n3']) await start(id);
   });

@@ -20,7 +20,7 @@ const typing = (answer: string): Given => ({
 const traces = (folder: string) =>
   readdirSync(folder, { recursive: true }).map((name) => [name, statSync(join(folder, String(name))).mtimeMs]);
 
-describe.sequential('one cluster, from one node to three and on', () => {
+describe('one cluster, from one node to three and on', () => {
   beforeAll(async () => {
     await nodes.start('bootstrap', 'n1');
     await nodes.say('one');

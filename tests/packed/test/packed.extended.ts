@@ -69,7 +69,7 @@ for (const member of members) {
     const importedExports = (): Promise<Record<string, Record<string, string>>> =>
       exportsOf('import.mjs', importAll(specifiers)) as Promise<Record<string, Record<string, string>>>;
 
-    test(`has the same exports through import and require`, async () => {
+    test('has the same exports through import and require', async () => {
       const imported = await importedExports();
       expect(Object.keys(imported)).toEqual(specifiers);
       for (const [specifier, names] of Object.entries(imported)) {

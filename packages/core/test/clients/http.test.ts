@@ -115,8 +115,9 @@ describeWith([OPENSSL], 'mutual TLS', () => {
     const send = senderTo(await listen(server), n2);
     expect((await send()).type).toBe('reply');
     vi.advanceTimersByTime(6_000);
+    const result = send(); // Node.js would notice an earlier close, and open another connection.
     server.closeAllConnections();
-    expect((await send()).type).toBe('unsent');
+    expect((await result).type).toBe('unsent');
     expect((await send()).type).toBe('reply');
   });
 
@@ -282,8 +283,9 @@ describe('node:http without a client certificate', () => {
     const send = senderTo(await listenPlain(server));
     await send();
     vi.advanceTimersByTime(1_000);
+    const result = send(); // Node.js would notice an earlier close, and open another connection.
     server.closeAllConnections();
-    expect((await send()).type).toBe('unsent');
+    expect((await result).type).toBe('unsent');
   });
 
   test('a request is lost and not repeated if a reused connection resets after its body', async () => {

@@ -126,7 +126,7 @@ export class IoThread implements CallThread {
 
     // The wait starts before the call does, so it cannot miss the notification.
     const wait = Atomics.waitAsync(counters, RESULTS, Atomics.load(counters, RESULTS));
-    void wait.value.then(this.complete);
+    void (wait.value as Promise<unknown>).then(this.complete);
     Atomics.add(counters, CALLS, 1);
     Atomics.notify(counters, CALLS);
   }
