@@ -102,6 +102,4 @@ export const overflow = (page: Page): Promise<number> =>
   page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
 
 /** The text of an element as a reader sees it: without what is hidden. */
-export const textOf = (page: Page, selector: string): Promise<string> =>
-  // biome-ignore lint/performance/useDomNodeTextContent: what is hidden is not to be found.
-  page.locator(selector).first().innerText();
+export const textOf = (page: Page, selector: string): Promise<string> => page.locator(selector).first().innerText();

@@ -9,12 +9,16 @@ import { placeOf, type Repository } from '../workspace.js';
 
 const INJECT_HINT = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
 
-/** This file replaces `Date` and `Math.random` with replicated ones while a command runs, so it has to name them. */
-const REPLACES_GLOBALS = 'packages/core/src/replicated/running-command.ts';
+/** These files replace the clocks and `Math.random` with replicated ones while a command runs, so they have to name them. */
+const REPLACES_GLOBALS = [
+  'packages/core/src/replicated/running-command.ts',
+  'packages/core/src/replicated/temporal-now.ts',
+];
 
 /** Forbidden globals, each with the reason it is forbidden. */
 const GLOBALS: Readonly<Record<string, string>> = {
   Date: 'reads the clock',
+  Temporal: 'reads the clock',
   performance: 'reads the clock',
   setTimeout: 'sets a timer',
   setInterval: 'sets a timer',
@@ -37,7 +41,7 @@ export function noClockTimerOrRandom(repository: Repository): Finding[] {
     for (const file of repository.files) {
       if (!file.startsWith(prefix) || !/\.[cm]?ts$/.test(file)) continue;
       if (mayDoIo(file.slice(prefix.length)) && !file.startsWith(`${prefix}service/replicated/`)) continue;
-      if (file === REPLACES_GLOBALS) continue;
+      if (REPLACES_GLOBALS.includes(file)) continue;
       const source = repository.source(file);
       for (const { name, why, position } of nondeterministicNames(source)) {
         findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: INJECT_HINT });

@@ -70,7 +70,10 @@ describe('sizes', () => {
   };
 
   async function check(limit: string, names = '{ one }', from = '@dsys/hash'): Promise<string[]> {
-    const manifest = { ...root['package.json'], devDependencies: { '@size-limit/preset-small-lib': '*' } };
+    const manifest = {
+      ...root['package.json'],
+      devDependencies: { '@size-limit/esbuild': '*', '@size-limit/file': '*' },
+    };
     const row = {
       name: `${names} from ${from}`,
       path: 'packages/hash/dist/index.js',
