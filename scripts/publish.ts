@@ -100,8 +100,8 @@ async function release(run: Run, members: readonly Member[]): Promise<void> {
 
   if (run.isDryRun) return;
 
-  // The release job pushes the tags that this output names.
-  console.log(await output(ROOT, 'changeset', 'tag'));
+  // The release job pushes the tags that this command writes to the file `CHANGESETS_OUTPUT`.
+  console.log(await output(ROOT, 'changeset', 'git-tag'));
   if (run.user === undefined) return;
 
   console.log('• All packages are uploaded. Next steps:\n    git push --follow-tags');

@@ -71,15 +71,12 @@ jobs:
           node-version: 26
       - name: Install the workspace, and check the manifests and changesets
         run: npm run check -- conventions
-      # Version 2 of the action needs version 3 of Changesets.
-      - uses: changesets/action@a45c4d594aa4e2c509dc14a9f2b3b67ba3780d0d # v1.9.0
+      - uses: changesets/action@8e7ff653316c02f4d48119ea3c54515d9625d65a # v2.2.0
         with:
-          version: npx --no changeset version
-          publish: npm run release -- --yes
-          commit: Release packages
-          title: Release packages
-        env:
-          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
+          version-script: npx --no changeset version
+          publish-script: npm run release -- --yes
+          commit-message: Release packages
+          pr-title: Release packages
 
   # https://docs.github.com/en/pages/getting-started-with-github-pages/using-custom-workflows-with-github-pages
   site:

@@ -56,13 +56,10 @@ async function run(): Promise<void> {
 /**
  * Whether stdin is a shell's pipe or a redirected file. It is false for a terminal, for /dev/null, and for a socket,
  * which a parent process may have left open for ever. In those cases only `--keys -` reads stdin.
- *
- * The call uses `bigint` because Node 20 keeps other stat results in one shared buffer, where the result for a pipe
- * confuses the next `realpathSync` and breaks module loading.
  */
 function stdinIsPiped(): boolean {
   try {
-    const stats = fstatSync(0, { bigint: true });
+    const stats = fstatSync(0);
     return stats.isFIFO() || stats.isFile();
   } catch {
     return false;

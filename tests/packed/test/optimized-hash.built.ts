@@ -1,4 +1,4 @@
-/** Node.js 20 can miscompile a function that takes strings, bytes and numbers. `keys/key.ts` in `@dsys/hash` explains it. */
+/** V8 has miscompiled functions that take strings, bytes and numbers, so this test runs ours as optimized code. */
 import { expect, test } from 'vitest';
 import { succeed } from './tools.js';
 

@@ -24,6 +24,7 @@ const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 describe('a release', () => {
   const folder = newFolder('dsys-release-');
   const [copy, home, project] = [join(folder, 'copy'), join(folder, 'home'), join(folder, 'project')];
+  const tagsFile = join(folder, 'tags.ndjson');
   const blocked: string[] = [];
   const proxy = createServer((socket) => {
     socket.on('error', () => undefined);
@@ -45,7 +46,10 @@ describe('a release', () => {
   function releaseInWorkflow() {
     logIn(undefined);
     const oidc = [`ACTIONS_ID_TOKEN_REQUEST_URL=${registry.url}id-token`, 'ACTIONS_ID_TOKEN_REQUEST_TOKEN=job'];
-    return publish(['CI=true', 'GITHUB_ACTIONS=true', `GITHUB_REPOSITORY=${REPOSITORY}`, ...oidc], ['--yes']);
+    return publish(
+      ['CI=true', 'GITHUB_ACTIONS=true', `GITHUB_REPOSITORY=${REPOSITORY}`, `CHANGESETS_OUTPUT=${tagsFile}`, ...oidc],
+      ['--yes'],
+    );
   }
 
   function logIn(user: string | undefined): void {
@@ -168,8 +172,8 @@ describe('a release', () => {
     const claims = { repository: REPOSITORY, workflow_ref: { file: 'ci.yml' }, environment: 'npm' };
     expect([...registry.trusted]).toMatchObject([['@dsys/cli', [{ type: 'github', claims }]]]);
 
-    const tagged = { status: 0, stdout: expect.stringMatching(/New tag:\s+@dsys\/cli@0\.99\.0/) };
-    expect(await releaseInWorkflow()).toMatchObject(tagged);
+    expect(await releaseInWorkflow()).toMatchObject({ status: 0 });
+    expect(read(tagsFile)).toContain('"tag":"@dsys/cli@0.99.0"');
     expect(registry.uploads.slice(names.length)).toEqual(['@dsys/cli']);
   });
 

@@ -68,8 +68,8 @@ describe.each([
   ['substrings', substring],
   ['views', view],
 ])('with %s as keys', (_, cut) => {
-  test('a Set exceeds the bound', async () => {
-    expect(await retainedBy(() => new Set(keysOf(cut)))).toBeGreaterThan(5 * MAX_BYTES);
+  test('an array exceeds the bound', async () => {
+    expect(await retainedBy(() => keysOf(cut))).toBeGreaterThan(5 * MAX_BYTES);
   });
 
   test.each([

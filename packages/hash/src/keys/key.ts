@@ -18,11 +18,8 @@
  * V8 represents literals, concatenations, slices and two-byte strings differently. Once `key.charCodeAt(i)` has seen
  * five representations, the lookup is megamorphic and the call is no longer inlined, which is four times as slow.
  *
- * A function that reads `key.length` of a string must not also read it of a byte array. V8 shares the type feedback of
- * such reads within a function. The optimizing compiler of Node.js 20 can then read a string's length before it has
- * checked that the key is not a small integer, and the process dies of SIGSEGV. For the array, read `key.byteLength`, or
- * write `const { length } = key`, which has separate feedback and is faster. A local alias does not prevent the crash,
- * and neither does a small function once a minifier has inlined it.
+ * V8 shares the type feedback of all reads of `key.length` within a function. So a function that also takes strings
+ * reads the length of a byte array with `const { length } = key`, which has separate feedback and is faster.
  */
 
 import { withCode } from '../errors.js';

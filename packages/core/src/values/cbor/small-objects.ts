@@ -40,7 +40,6 @@ class Sizer extends Walker {
 
     const kind = this.kindOf(value);
     if (kind === 'Uint8Array') {
-      // Reading `length` here could crash Node.js 20. See `keys/key.ts` in `@dsys/hash`.
       this.stepsLeft -= (value as Uint8Array).byteLength;
     } else if (this.wide.has(value)) {
       this.stepsLeft = -1;
