@@ -159,7 +159,12 @@ describeWith([REDIS], 'the program for stopped writers', () => {
 
   test.each([
     ['a server has another password', 'hunter2', ['--requirepass', 'another'], 'a: ReplyError: WRONGPASS'],
-    ['a server has disabled AUTH', 'hunter2', ['--rename-command', 'AUTH', ''], 'a: ReplyError: ERR unknown command'],
+    [
+      'a server has disabled AUTH and HELLO',
+      'hunter2',
+      ['--rename-command', 'AUTH', '', '--rename-command', 'HELLO', ''],
+      'a: ReplyError: ERR unknown command',
+    ],
     ['a URL is malformed', 'hunter2/#', [], 'Error: a has a malformed URL'],
   ])('if %s, the output names the server, and not the password', async (_, password, flags, reason) => {
     const [fleet, project] = [await startFleet('abcd', ...flags), newFolder('guide-')];

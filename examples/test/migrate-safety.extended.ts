@@ -443,7 +443,11 @@ describeWith([REDIS], 'hash-ring/migrate', () => {
 
   test.each([
     ['has another password', ['--requirepass', 'another'], 'WRONGPASS'],
-    ['has disabled AUTH', ['--rename-command', 'AUTH', ''], 'unknown command'],
+    [
+      'has disabled AUTH and HELLO',
+      ['--rename-command', 'AUTH', '', '--rename-command', 'HELLO', ''],
+      'unknown command',
+    ],
   ])('if a server %s, the error and its causes do not contain the password', async (_, flags, reason) => {
     const { a } = (await startFleet('a', ...flags)).servers;
     const store = new RedisStore(a.address, { password: 'hunter2', timeoutMs: 120_000 });

@@ -44,7 +44,7 @@ test('status shows the lag and health of members that have no etcd endpoint', as
   });
 
   await n3.close();
-  await eventually(status).toMatchObject(ended(0, /n3 .* UNREACHABLE/));
+  await eventually(() => status()).toMatchObject(ended(0, /n3 .* UNREACHABLE/));
   expect((await status('--fail-on-warning')).code).toBe(1);
 });
 

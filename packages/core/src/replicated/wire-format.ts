@@ -289,5 +289,5 @@ export const NO_MAJORITY = "The members' states have diverged, and no state has 
 export const refusal = (reason: RefusalReason, detail = ''): ServiceReply => ({
   type: 'refused',
   reason,
-  detail: detail.slice(0, 1000).replace(/\p{Surrogate}/gu, '\ufffd'),
+  detail: detail.slice(0, 1000).toWellFormed(),
 });

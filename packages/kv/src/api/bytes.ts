@@ -7,7 +7,6 @@ export type Bytes = string | Uint8Array;
 
 const encoder = /* @__PURE__ */ new TextEncoder();
 const decoder = /* @__PURE__ */ new TextDecoder('utf-8', { ignoreBOM: true });
-const LONE_SURROGATE = /\p{Surrogate}/u;
 /** V8 allocates typed arrays up to this size on its heap, which is much faster than a call to `TextEncoder`. */
 const MAX_SHORT_LENGTH = 64;
 const MAX_SHARED_LENGTH = 1_024;
@@ -65,7 +64,7 @@ export function valueBytesOf(value: Bytes): Uint8Array {
 
 /** UTF-8 would replace every lone surrogate with U+FFFD, so different strings would become the same key. */
 function wellFormed(argument: string, text: string): string {
-  if (LONE_SURROGATE.test(text)) throw outOfRange(argument, 'a string without lone surrogates', text);
+  if (!text.isWellFormed()) throw outOfRange(argument, 'a string without lone surrogates', text);
   return text;
 }
 

@@ -85,7 +85,7 @@ export function checkVoters(voters: CasTarget['voters'], option: string, since: 
     if (address.length > MAX_ADDRESS_UNITS) {
       throw outOfRange(`${at}.address`, `at most ${MAX_ADDRESS_UNITS} characters`, address.length);
     }
-    if (/\p{Surrogate}/u.test(address)) throw outOfRange(`${at}.address`, 'a string without lone surrogates', address);
+    if (!address.isWellFormed()) throw outOfRange(`${at}.address`, 'a string without lone surrogates', address);
     return { id, incarnation, address, since };
   });
 

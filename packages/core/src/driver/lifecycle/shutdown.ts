@@ -16,20 +16,14 @@ export interface ShutdownOptions {
  */
 export class Shutdown {
   private readonly options: ShutdownOptions;
-  private readonly promise: Promise<void>;
-  private resolve: () => void = () => undefined;
-  private reject: (error: unknown) => void = () => undefined;
+  private readonly outcome = Promise.withResolvers<void>();
   private isStarted = false;
   private isAbandoned = false;
 
   constructor(options: ShutdownOptions) {
     this.options = options;
-    this.promise = new Promise<void>((resolve, reject) => {
-      this.resolve = resolve;
-      this.reject = reject;
-    });
     // If the node fails, there may be no caller to await this promise, so avoid an unhandled rejection.
-    this.promise.catch(() => undefined);
+    this.outcome.promise.catch(() => undefined);
   }
 
   /** Starts the shutdown. It is idempotent, and an `abandon` call may follow a graceful one. */
@@ -41,11 +35,11 @@ export class Shutdown {
       this.isStarted = true;
       this.follow(this.closeGracefully());
     }
-    return this.promise;
+    return this.outcome.promise;
   }
 
   private follow(work: Promise<void>): void {
-    work.finally(this.options.onEnded).then(this.resolve, this.reject);
+    work.finally(this.options.onEnded).then(this.outcome.resolve, this.outcome.reject);
   }
 
   private async closeGracefully(): Promise<void> {

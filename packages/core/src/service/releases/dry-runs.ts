@@ -24,10 +24,7 @@ const REPORT_TIMEOUT_MS = 3_000;
 const MAX_DOUBLINGS = 4;
 
 /** Returns the message of an error in a form that fits in the log. */
-export const loggableError = (thrown: unknown): string =>
-  messageOf(thrown)
-    .slice(0, MAX_ERROR_LENGTH)
-    .replace(/\p{Surrogate}/gu, '\ufffd');
+export const loggableError = (thrown: unknown): string => messageOf(thrown).slice(0, MAX_ERROR_LENGTH).toWellFormed();
 
 export class DryRuns {
   private readonly context: DryRunContext;
