@@ -33,7 +33,7 @@ const exits = workers.map((worker) => once(worker, 'exit'));
 /** Waits until an instance prints this event, and returns that instance. */
 async function next(wanted: 'started' | 'finished'): Promise<(typeof workers)[number]> {
   for (;;) {
-    const [worker, event, tick] = (await lines.next()).value;
+    const [worker, event, tick] = (await lines.next()).value!;
     if (event === 'started') started.push(tick);
     if (event === wanted && !worker.killed) return worker;
   }
