@@ -39,6 +39,15 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     expect(await run(member('n1').query.count())).toBe(0);
   });
 
+  test('a running member names the command and the members that have its writes, once', async () => {
+    const { logs, run, member } = await virtualCluster(testCluster, { ...UNCHECKED, ...MISSPELT });
+    for (const n of [1, 2]) await expect(run(member('n1').call.add(n))).rejects.toThrow('precison');
+
+    expect(logs.filter((line) => line.includes('stop the upgrade'))).toEqual([
+      expect.stringMatching(/"add".*precison.*repair --from ID.* error$/),
+    ]);
+  });
+
   test.each([
     ['a later state check confirms the outcome', { checkIntervalMs: 200 }],
     ['the entry is a transaction', { maxFormatLevel: 7 }],

@@ -7,7 +7,7 @@ import { openRepair } from '../../replicated/repairs.js';
 import type { Stage } from './quarantine.js';
 
 export const EDITED =
-  'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies.';
+  'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies and Node.js.';
 export const CORRECTION =
   'If a command reads anything but its state and arguments, such as randomUUID() or a variable, deploy a new version that does not, as in commands: { name: [old, corrected] }.';
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
