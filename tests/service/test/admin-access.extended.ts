@@ -54,6 +54,10 @@ describe.each([
     expect(await statusOf('/backup', { headers: { authorization: `Bearer ${token}` } })).toBe(200);
   });
 
+  test('names admin.listen if the address is missing', async () => {
+    await expect(startAlone({}, { listen: undefined, token })).rejects.toThrow('admin.listen must be a string');
+  });
+
   test('needs no token if the member has no credentials', async () => {
     expect(await (await startAlone({})).statusOf('/backup')).toBe(200);
   });
