@@ -86,6 +86,12 @@ test('a backup with the metrics token asks for the admin token', async () => {
   expect(err).toContain('(HTTP 403): The metrics token allows only GET /metrics. Send the admin token.');
 });
 
+test('a change of PBFT’s members without the token names the remedy', async () => {
+  const approval = file('approval.json', '{}');
+  const { err } = await dsys(['pbft', 'reconfigure', approval, '--url', await serve('pbft', {}, { token })]);
+  expect(err).toContain('pass its token with --token-file or DSYS_ADMIN_TOKEN');
+});
+
 test.each(['', 'two\nsecrets'])('a token file that contains %j is rejected, and is not printed', async (text) => {
   const { code, err } = await dsys([
     'raft',

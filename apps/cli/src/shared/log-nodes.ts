@@ -2,7 +2,7 @@
 import type { Context } from './context.js';
 import { inputError } from './exit.js';
 import { showText } from './key.js';
-import { accessProblemOf, type Found, type OperatorOptions, Operators, type StatusAtLeast } from './operators.js';
+import { type Found, noneReached, type OperatorOptions, Operators, type StatusAtLeast } from './operators.js';
 import type { Health } from './status.js';
 
 /** The part of a status that every node of a log has. */
@@ -36,16 +36,6 @@ export function bestOf<S extends LogStatus>(found: readonly Found<S>[], epochOf:
 
 const reachedOf = <S extends LogStatus>(found: readonly Found<S>[]): Reached<S>[] =>
   found.flatMap(({ url, status }) => (status === null ? [] : [{ url, status }]));
-
-function noneReached(found: readonly Found<LogStatus>[]): Error {
-  const why = found.map((each) => `${each.url}: ${'problem' in each ? each.problem : ''}`).join('; ');
-  const refusal = accessProblemOf(found);
-  if (refusal !== null) return inputError(`${refusal}: ${why}`);
-  return inputError(
-    `no node can be reached: ${why}`,
-    'Check that the admin API is enabled and that the URLs are correct.',
-  );
-}
 
 /** The nodes of one protocol. */
 export interface LogKind<S extends LogStatus> {

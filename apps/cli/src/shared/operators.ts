@@ -61,6 +61,17 @@ export function accessProblemOf(found: readonly Found<StatusAtLeast>[]): string 
   return problems.some((problem) => problem.startsWith(FORBIDDEN)) ? 'the admin API refused access' : null;
 }
 
+/** Returns the error for a survey that found no running node, with the reason for each URL. */
+export function noneReached(found: readonly Found<StatusAtLeast>[]): Error {
+  const why = found.map((each) => `${each.url}: ${each.status === null ? each.problem : 'not live'}`).join('; ');
+  const refusal = accessProblemOf(found);
+  if (refusal !== null) return inputError(`${refusal}: ${why}`);
+  return inputError(
+    `no node can be reached: ${why}`,
+    'Check that the admin API is enabled and that the URLs are correct.',
+  );
+}
+
 /**
  * Timeout in milliseconds after which a node is considered unreachable. It does not apply to requests marked `isSlow`.
  */

@@ -18,7 +18,7 @@ import type { CommandSpec } from '../../shared/command.js';
 import type { Context } from '../../shared/context.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import { showText } from '../../shared/key.js';
-import { accessProblemOf, connectionOptionsFor, type OperatorOptions, Operators } from '../../shared/operators.js';
+import { connectionOptionsFor, noneReached, type OperatorOptions, Operators } from '../../shared/operators.js';
 import { byteSize, count } from '../../shared/table.js';
 import { refuseFull, segmentOption, writeNodeDisk } from '../log/new-folder.js';
 import { clusterOption, readAs, readCluster } from './configuration.js';
@@ -45,9 +45,7 @@ export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & { read
     const found = await operators.survey();
     const live = found.filter(({ status }) => status?.health.live);
     const [source] = live.sort((a, b) => b.status!.executed - a.status!.executed);
-    if (!source?.status) {
-      throw inputError(accessProblemOf(found) ?? 'no replica can be reached', 'Check them with dsys pbft status.');
-    }
+    if (!source?.status) throw noneReached(found);
 
     const { id: from, executed } = source.status;
     const checkpoint = await saveBackup(context, operators, {

@@ -3,8 +3,8 @@ import type { OperatorStatus } from '@dsys/pbft/operator';
 import type { CommandSpec } from '../../shared/command.js';
 import { EXIT, inputError } from '../../shared/exit.js';
 import {
-  accessProblemOf,
   connectionOptionsFor,
+  noneReached,
   type OperatorOptions,
   Operators,
   reasonOf,
@@ -31,9 +31,7 @@ export const reconfigureCommand: CommandSpec<OperatorOptions> = {
     );
     const found = await operators.survey();
     const url = found.find(({ status }) => status?.health.live)?.url;
-    if (url === undefined) {
-      throw inputError(accessProblemOf(found) ?? 'no replica can be reached', 'Check them with dsys pbft status.');
-    }
+    if (url === undefined) throw noneReached(found);
 
     const { httpStatus, ...answer } = await operators
       .ask(url, 'reconfigure', { approvals }, { isSlow: true })
