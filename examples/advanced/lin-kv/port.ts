@@ -6,7 +6,7 @@
  * Admin commands (orders) are JSON. CASPaxos has no leader and therefore no `transfer`:
  *
  *     { "order": "status" }
- *     { "order": "members", "target": { "voters": [{ "id", "incarnation"?, "address"? }], "learners": [] } }
+ *     { "order": "members", "target": { "voters": [{ "id", "incarnation", "address" }], "learners": [] } }
  *     { "order": "transfer", "to": "n2" }
  */
 import { createServer, type Server, type Socket } from 'node:net';
