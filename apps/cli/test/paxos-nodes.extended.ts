@@ -217,6 +217,7 @@ test('registers: which nodes vote, and the folder of one that has stopped', { ti
   expect(inspected.out).toMatch(/keys +2 with a value, 5 B/);
   expect(JSON.parse((await paxos(`inspect ${join(folder, 'flags', 'n1')} --json`)).out)).toMatchObject({
     kind: 'dsys-cas-register-disk',
+    version: 2,
     identity: { id: 'n1', cluster: 'flags' },
     keys: 2,
     hasLostState: false,

@@ -97,6 +97,7 @@ describe('an instance, from nothing decided to its disks', () => {
     expect(out).toMatch(/decision +“n2 leads”\n/);
     expect(JSON.parse((await paxos(`inspect ${diskOf('n3')} --json`)).out)).toMatchObject({
       kind: 'dsys-paxos-disk',
+      version: 2,
       identity: { id: 'n3' },
       decision: Buffer.from('n2 leads').toString('hex'),
       promised: null,
@@ -137,6 +138,7 @@ test('inspect: a node of a log', { tags: 'extended' }, async () => {
   expect(out).toMatch(/members +n1\n[\s\S]*slots +up to 1\n/);
   expect(JSON.parse((await paxos(`inspect ${diskOf('log')} --json`)).out)).toMatchObject({
     kind: 'dsys-multi-paxos-disk',
+    version: 1,
     lastIndex: 1,
     members: { voters: [{ id: 'n1' }] },
   });

@@ -85,6 +85,7 @@ test('dsys pbft status and inspect show a replica that runs, and its folder once
   expect(inspected.out).toContain('replica n1 of cluster ledger, started 1 time');
   expect(JSON.parse((await dsys(['pbft', 'inspect', folder, '--json'])).out)).toMatchObject({
     kind: 'dsys-pbft-disk',
+    version: 2,
     view: 0,
   });
   expect((await dsys(['raft', 'inspect', folder])).code).toBe(3);

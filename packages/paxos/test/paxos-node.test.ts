@@ -146,7 +146,7 @@ test('the admin API reports the decision, warnings and health', async () => {
   const status = await (await ask(new Request('http://localhost/paxos/status'))).json();
   expect(status).toMatchObject({
     kind: 'dsys-paxos-status',
-    version: 1,
+    version: 2,
     name: 'leader',
     decision: '61',
     isVoter: true,

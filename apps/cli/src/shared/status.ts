@@ -47,7 +47,7 @@ export async function reportStatus<S extends Status>(
       const { status } = each;
       const url = maskAddress(each.url);
       await context.writeJson(
-        status === null ? { kind: `dsys-${family}-status`, version: 1, ...each, url } : { ...status, url },
+        status === null ? { kind: `dsys-${family}-status`, version: 2, ...each, url } : { ...status, url },
       );
     }
   } else {

@@ -13,11 +13,11 @@ export function statusEnvelope<const Kind extends string, Status extends DriverS
   health: Health,
 ): Omit<Status, 'storage' | 'counts' | 'outstanding' | 'lag'> & {
   readonly kind: Kind;
-  readonly version: 1;
+  readonly version: 2;
   readonly waiting: number;
   readonly disk: Pick<StorageStatus, 'state' | 'full' | 'bytes'>;
   readonly health: Health;
 } {
   const { state, full, bytes } = storage;
-  return { kind, version: 1, ...status, waiting: outstanding.count, disk: { state, full, bytes }, health };
+  return { kind, version: 2, ...status, waiting: outstanding.count, disk: { state, full, bytes }, health };
 }

@@ -19,7 +19,7 @@ import { isSameMembers } from './same-members.js';
 /** Response of a `CasRegister` to `GET status`. Later releases may add fields. */
 export interface CasOperatorStatus extends Omit<CasRegisterStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
   readonly kind: 'dsys-cas-register-status';
-  readonly version: 1;
+  readonly version: 2;
   /** Number of pending requests. */
   readonly waiting: number;
   readonly disk: Pick<StorageStatus, 'state' | 'full' | 'bytes'>;

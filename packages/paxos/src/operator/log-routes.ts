@@ -9,7 +9,7 @@ import { isSameMembers } from './same-members.js';
 /** Response of a `MultiPaxosNode` to `GET status`. Later releases may add fields. */
 export interface LogOperatorStatus extends Omit<MultiPaxosStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {
   readonly kind: 'dsys-multi-paxos-status';
-  readonly version: 1;
+  readonly version: 2;
   /** Number of pending requests. */
   readonly waiting: number;
   /** Number of entries that wait for the state machine. */

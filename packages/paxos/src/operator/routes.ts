@@ -24,7 +24,7 @@ export interface OperatorStatus
     'id' | 'name' | 'state' | 'boot' | 'ballot' | 'promised' | 'isVoter' | 'peers' | 'warnings'
   > {
   readonly kind: 'dsys-paxos-status';
-  readonly version: 1;
+  readonly version: 2;
   /** The decision in hexadecimal, or `null` if the node has not learned it. */
   readonly decision: string | null;
   readonly health: Health;
@@ -111,7 +111,7 @@ function statusOf(node: PaxosNode): OperatorStatus {
   const { id, name, state, boot, ballot, promised, isVoter, peers, warnings, decision } = node.status();
   return {
     kind: 'dsys-paxos-status',
-    version: 1,
+    version: 2,
     id,
     name,
     state,

@@ -108,7 +108,7 @@ test('the admin API reports status and health', async () => {
   const status = await (await ask(new Request('http://localhost/status'))).json();
   expect(status).toMatchObject({
     kind: 'dsys-cas-register-status',
-    version: 1,
+    version: 2,
     cluster: 'flags',
     keys: 1,
     isVoter: true,

@@ -54,7 +54,7 @@ export interface OperatorStatus
   /** Identifies the type of response. */
   readonly kind: 'dsys-pbft-status';
   /** Version of the response format. */
-  readonly version: 1;
+  readonly version: 2;
   /** The format version of a service. It is missing for a bare `PbftNode`. */
   readonly formatVersion?: number;
   /** Liveness and readiness. */
@@ -144,7 +144,7 @@ function statusOf(node: PbftNode): Omit<OperatorStatus, 'health'> {
   const { executed, stable, waiting, isVoter, abstains, peers, warnings } = rest;
   return {
     kind: 'dsys-pbft-status',
-    version: 1,
+    version: 2,
     ...{ id, cluster, state, boot, epoch, view, primary, isActive, f, quorum },
     ...{ executed, stable, waiting, isVoter, abstains, peers, warnings },
   };

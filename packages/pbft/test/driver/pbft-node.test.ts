@@ -173,7 +173,7 @@ test('the admin API reports the view and health of a replica', async () => {
   const status = await (await get(new Request('http://localhost/pbft/status'))).json();
   expect(status).toMatchObject({
     kind: 'dsys-pbft-status',
-    version: 1,
+    version: 2,
     id: 'n1',
     cluster: 'ledger',
     view: 0,

@@ -59,7 +59,7 @@ export interface OperatorStatus
   /** Identifies this document type. */
   readonly kind: 'dsys-quorum-status';
   /** Format version of this document. */
-  readonly version: 1;
+  readonly version: 2;
   /**
    * A random ID that distinguishes stores of the same name, or `null` while the node does not know it. A store that has
    * never had a second node gets a new one at each start.
@@ -186,7 +186,7 @@ function statusOf(node: QuorumNode, health: Health): OperatorStatus {
   const { replicationFactor, down, heapBytes, quotaBytes } = status;
   return {
     kind: 'dsys-quorum-status',
-    version: 1,
+    version: 2,
     id,
     cluster,
     storeId: storeIdOf(node['core'].state),

@@ -69,7 +69,7 @@ test('the admin API reports the key count and health', async () => {
   await node.put('x', bytes('one'), { w: 3 });
   const ask = operatorHandler(node, { insecure: true });
   const status = await (await ask(new Request('http://localhost/quorum/status'))).json();
-  expect(status).toMatchObject({ kind: 'dsys-quorum-status', version: 1, cluster: 'carts', keys: 1 });
+  expect(status).toMatchObject({ kind: 'dsys-quorum-status', version: 2, cluster: 'carts', keys: 1 });
   expect((await ask(new Request('http://localhost/ready'))).status).toBe(200);
 });
 

@@ -9,7 +9,7 @@ export interface OperatorStatus extends Omit<RaftStatus, 'storage' | 'counts' | 
   /** Identifies the type of this document. */
   readonly kind: 'dsys-raft-status';
   /** The version of this document's schema. */
-  readonly version: 1;
+  readonly version: 2;
   /** The cluster's wire and storage format version. */
   readonly versions: Version;
   /** The number of pending requests. */

@@ -35,6 +35,7 @@ describe('queries', () => {
     expect(status).toMatchObject({
       status: 200,
       kind: 'dsys-raft-status',
+      version: 2,
       cluster: 'diary',
       id: leader.id,
       role: 'leader',

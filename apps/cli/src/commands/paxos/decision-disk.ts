@@ -45,6 +45,7 @@ export function decisionJson({ log, state }: DecisionDisk): object {
   const { decision, vote, ...said } = state;
   return {
     kind: 'dsys-paxos-disk',
+    version: 2,
     ...folderJson(log),
     ...said,
     vote: vote && { ballot: vote.ballot, value: hexOf(vote.value) },

@@ -33,6 +33,7 @@ export function logOverview(context: Context, folder: string, { log, state }: Lo
 
 export const logJson = ({ log, state }: LogDisk): object => ({
   kind: 'dsys-multi-paxos-disk',
+  version: 1,
   ...folderJson(log),
   ...state,
 });

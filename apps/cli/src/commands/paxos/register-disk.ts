@@ -29,6 +29,7 @@ export function registerOverview(context: Context, folder: string, { log, state 
 
 export const registerJson = ({ log, state }: RegisterDisk): object => ({
   kind: 'dsys-cas-register-disk',
+  version: 2,
   ...folderJson(log),
   ...state,
 });

@@ -14,7 +14,6 @@ export function warningsText(context: Context, log: ClosedRecords['log'], after:
 
 /** The part of a folder's JSON that all kinds of node have. */
 export const folderJson = ({ folder, boot, isTorn, damage }: ClosedRecords['log']): object => ({
-  version: 1,
   folder,
   boot,
   torn: isTorn,

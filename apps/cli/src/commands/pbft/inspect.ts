@@ -26,7 +26,7 @@ export const inspectCommand: CommandSpec<object> = {
       const damage = log.damage?.reason ?? null;
       await context.writeJson({
         kind: 'dsys-pbft-disk',
-        version: 1,
+        version: 2,
         folder: log.folder,
         boot: log.boot,
         ...state,
