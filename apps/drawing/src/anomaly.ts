@@ -1,6 +1,6 @@
 /** Draws a transaction anomaly as a column of transactions, which fits a phone. The last edge of a cycle returns to the top. */
 import type { Anomaly, Dependency, ListOperation, Transaction } from '@dsys/check';
-import { valueText } from './labels.js';
+import { shortened, valueText } from './labels.js';
 import type { Section } from './page.js';
 import { type Shape, shape } from './shape.js';
 
@@ -52,7 +52,9 @@ function anomalyShape({ transactions, cycle }: Anomaly): Shape {
       shape('g', { tabindex: -1, 'data-say': transactionText(transaction) }, [
         shape('rect', { x: left, y, width: WIDTH - left - MARGIN, height, rx: 6 }),
         ...lines.map(({ text, style }, row) =>
-          shape('text', { class: style, x: left + 10, y: y + (row + 1) * LINE_HEIGHT }, [clipped(text)]),
+          shape('text', { class: style, x: left + 10, y: y + (row + 1) * LINE_HEIGHT }, [
+            shortened(text, MAX_CHARACTERS),
+          ]),
         ),
       ]),
     );
@@ -89,7 +91,7 @@ function edgeShape({ kind, key, explanation }: Dependency, top: number, isLast: 
   return shape('g', { class: `dependency ${kind}`, tabindex: -1, 'data-say': explanation }, [
     shape('path', { class: 'shaft', d: `M${ARROW_X} ${top}${route}` }),
     shape('path', { class: 'arrowhead', d: head }),
-    shape('text', { x: ARROW_X + 12, y: top + EDGE_HEIGHT / 2 + 2 }, [clipped(text)]),
+    shape('text', { x: ARROW_X + 12, y: top + EDGE_HEIGHT / 2 + 2 }, [shortened(text, MAX_CHARACTERS)]),
   ]);
 }
 
@@ -109,7 +111,3 @@ function operationText([f, key, value]: ListOperation, { outcome }: Transaction)
   const shown = list.slice(-MAX_ELEMENTS).map(valueText).join(', ');
   return `read ${valueText(key)} → [${list.length > MAX_ELEMENTS ? '…, ' : ''}${shown}]`;
 }
-
-/** Shortens a line in the middle, because the end of a list is what matters. */
-const clipped = (text: string): string =>
-  text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS / 2 - 1)}…${text.slice(-MAX_CHARACTERS / 2)}` : text;

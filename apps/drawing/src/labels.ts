@@ -7,19 +7,21 @@ const LONGEST = 28;
 export function valueText(value: unknown): string {
   if (value === undefined || value === null) return 'null';
   if (typeof value === 'string' && /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(value) && !RESERVED.includes(value)) {
-    return short(value);
+    return shortened(value);
   }
-  return short(JSON.stringify(value));
+  return shortened(JSON.stringify(value));
 }
 
 const RESERVED = ['null', 'true', 'false'];
 
-const short = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text);
+/** Shortens a text in the middle, because IDs, URLs and lists often differ only at their end. */
+export const shortened = (text: string, maxLength: number = LONGEST): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength / 2 - 1)}…${text.slice(-maxLength / 2)}` : text;
 
 /** Formats an operation: `write 3`, `read → 3`, `cas 1 → 2`, `acquire → false`, or with a key, `put x 3`. */
 export function callText({ f, key, input, output, end }: Omit<Operation, 'id' | 'start' | 'process'>): string {
   const words = [f];
-  if (key !== '') words.push(short(key));
+  if (key !== '') words.push(shortened(key));
   if (f === 'cas' && Array.isArray(input) && input.length === 2) {
     words.push(`${valueText(input[0])}⇒${valueText(input[1])}`);
   } else if (input !== undefined && input !== null) {

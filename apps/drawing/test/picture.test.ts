@@ -98,3 +98,8 @@ test('formats operation labels', () => {
   expect(callText({ ...call, f: 'enqueue', input: 1, end: Number.POSITIVE_INFINITY })).toBe('enqueue 1');
   expect(valueText('null')).toBe('"null"');
 });
+
+test('long values that differ only at their end have different labels', () => {
+  expect(valueText('3f2a9c1e-0000-4000-8000-000000000002')).toBe('"3f2a9c1e-000…-000000000002"');
+  expect(valueText('3f2a9c1e-0000-4000-8000-000000000003')).toBe('"3f2a9c1e-000…-000000000003"');
+});
