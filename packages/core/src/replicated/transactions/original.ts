@@ -2,7 +2,7 @@ import { draftOf } from './draft.js';
 
 /**
  * Returns a part of the state itself, so that a command can scan it at full speed. A command otherwise reads each object
- * through a view that can undo its changes, which makes a scan 10 to 70 times slower.
+ * through a view that can undo its changes, which makes a scan 10 to 100 times slower.
  *
  * **Only read the result, and do so before you change that part.** A change to it is not undone if the command fails. To
  * change or compare a record that the scan has found, look it up in the state again, because `===` finds the two unequal.
