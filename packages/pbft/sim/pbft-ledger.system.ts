@@ -2,7 +2,7 @@
  * Whole members and clients of a service. `npm run sim -- pbft-ledger`
  *
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
- * transfers. Half of the runs have narrow links and calls up to the size limit. Some start at format version 3 or 4, and
+ * transfers. Half of the runs have narrow links and calls up to the size limit. Most start at an earlier format version, and
  * switch under concurrent calls. A command that throws must keep its change below version 5, and none from it.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
@@ -236,7 +236,7 @@ export const system: ServiceSystem<unknown> = {
     const { random } = run;
     const links = chance(random, 0.5) ? { ...randomLinks(random, [1, 5, 10, 100]), reportsActivity: false } : null;
     const limits = { checkpointSlots: CHECKPOINT_SLOTS, requestBytes: chance(random, 0.2) ? 1 << 20 : 1 << 16 };
-    const deployment = new Deployment(limits, pick(random, [3, 4, SERVICE_VERSION, SERVICE_VERSION]));
+    const deployment = new Deployment(limits, pick(random, [3, 4, 5, SERVICE_VERSION]));
     deployment.isConsentGiven = false;
     const audit = new Audit();
     audits.set(run.nodes, audit);

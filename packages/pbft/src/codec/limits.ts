@@ -3,8 +3,8 @@
 /** The version of statements and requests that this release writes and reads. */
 export const VERSION = 1;
 /** The highest version of messages, and of records. */
-export const MESSAGE_VERSION = 5;
-export const RECORD_VERSION = 5;
+export const MESSAGE_VERSION = 6;
+export const RECORD_VERSION = 6;
 /** The version of bundles, and of the messages and records that hold a bundled request. */
 export const BUNDLE_VERSION = 3;
 /** The lowest format version of a service. Its checkpoints cover query results and error messages. */
@@ -14,7 +14,7 @@ export const UPGRADE_VERSION = 4;
 /** From this version on, a service's command that fails changes nothing. */
 export const TRANSACTIONS_VERSION = 5;
 /** The highest format version of a service. */
-export const SERVICE_VERSION = 5;
+export const SERVICE_VERSION = 6;
 export const MAX_BUNDLE_REQUESTS = 64;
 /** Maximum length of a cluster name, in UTF-8 bytes. */
 export const MAX_CLUSTER_BYTES = 64;

@@ -9,12 +9,12 @@ export interface PbftMemberOptions extends Pick<MemberOptions, 'log' | 'metrics'
   /** The check of every call's client and arguments. */
   readonly accept: Accept;
   /**
-   * The highest format version to which this member consents: 3, 4 or 5. The cluster switches once all members consent,
+   * The highest format version to which this member consents, from 3 to 6. The cluster switches once all members consent,
    * and cannot switch back. From version 4 on, query results and error messages may differ between members. At version 3,
-   * such a difference halts the service. From version 5 on, a command that fails changes nothing. Set it to 4 to keep a
-   * rollback to release 0.11.10 possible.
+   * such a difference halts the service. From version 5 on, a command that fails changes nothing. Set it to 5 to keep a
+   * rollback to release 0.12.0 possible.
    *
-   * @defaultValue 5
+   * @defaultValue 6
    */
   readonly maxFormatVersion?: number;
   /**

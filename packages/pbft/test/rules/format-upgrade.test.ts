@@ -19,7 +19,7 @@ const CHANGE = reconfigurationRequest(0, {
 });
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 
-test.each([4, 5])('an upgrade to version %i needs the signature of each replica for that version', (version) => {
+test.each([4, 5, 6])('an upgrade to version %i needs the signature of each replica for that version', (version) => {
   const { cluster } = new Replica();
   expect(signaturesOfRequests(cluster, [upgradeRequest(version, 0, consents(4))])).toMatchObject(
     consents(4).map((each, i) => ({
@@ -51,14 +51,15 @@ test('the same bytes from a client are no upgrade', () => {
   ]);
 });
 
-test('only versions 4 and 5 are upgrades', () => {
-  const versions = [3, 4, 5, 6];
-  expect(versions.filter((version) => isUpgrade(upgradeRequest(version, 0, consents(4))))).toEqual([4, 5]);
+test('only versions 4 to 6 are upgrades', () => {
+  const versions = [3, 4, 5, 6, 7];
+  expect(versions.filter((version) => isUpgrade(upgradeRequest(version, 0, consents(4))))).toEqual([4, 5, 6]);
 });
 
 test.each([
   [4, '04942163e9ff00010100000081020401'],
   [5, '05942163e9ff00010100000081020501'],
+  [6, '06942163e9ff00010100000081020601'],
 ])('a message with an upgrade to version %i has that version, so that earlier releases refuse it', (version, start) => {
   const { cluster } = new Replica();
   const message = { type: 'requests', requests: [upgradeRequest(version, 0, consents(4))] } as const;

@@ -97,7 +97,7 @@ test('a cluster upgrades only once every member consents, and health names the m
   await run(cluster.restart('n2', { maxFormatVersion: 3 }));
   await pass(1_000);
   expect(versions()).toEqual([4, 4, 4, 4]);
-  await expect(run(cluster.restart('n2', { maxFormatVersion: 6 }))).rejects.toThrow('maxFormatVersion');
+  await expect(run(cluster.restart('n2', { maxFormatVersion: 7 }))).rejects.toThrow('maxFormatVersion');
 });
 
 test.each([3, 4])(

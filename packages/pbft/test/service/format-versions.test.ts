@@ -3,6 +3,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
 import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
+import { SERVICE_VERSION } from '../../src/codec/limits.js';
 import { testCluster } from '../../src/entry-points/service-testing.js';
 import { FIRST_CALL_MS } from '../../src/service/format-upgrader.js';
 import { defineService } from '../../src/service/replicated/definition.js';
@@ -31,7 +32,7 @@ function newCluster() {
   const db = deployment.connect<typeof counter.commands, typeof counter.queries>(clients.join('c1'), clock);
   onTestFinished(async () => void (await run(Promise.all([db, ...members].map((each) => each.close())))));
 
-  async function start(id: string, maxFormatVersion = 5): Promise<void> {
+  async function start(id: string, maxFormatVersion = SERVICE_VERSION): Promise<void> {
     const machine = { transport: peers.join(id), clientTransport: clients.join(id), storage: openMemory(), clock };
     members.push(await run(deployment.start(machine, { ...counter, maxFormatVersion })));
   }
@@ -92,7 +93,7 @@ test('a founder that is down delays only the first call, and the version rises w
 
   await start('n4');
   await pass(5_000);
-  expect(versions()).toEqual([5, 5, 5, 5]);
+  expect(versions()).toEqual([6, 6, 6, 6]);
   expect((await run(fail())).isUndone).toBe(true);
 });
 
@@ -105,9 +106,18 @@ test('a founder that allows only version 4 holds the cluster there, without dela
   expect(versions()).toEqual([4, 4, 4, 4]);
 });
 
+test('a new cluster with a founder that allows only version 5 runs its first call there, and stays there', async () => {
+  const { start, fail, run, pass, versions } = newCluster();
+  for (const id of MEMBERS) await start(id, id === 'n2' ? 5 : 6);
+  expect((await run(fail())).isUndone).toBe(true);
+  await pass(5_000);
+  expect(versions()).toEqual([5, 5, 5, 5]);
+});
+
 test.each([
   [4, 1],
   [5, 0],
+  [6, 0],
 ])(
   'at version %i, a failed command leaves the count %i, also after a state transfer and a restart',
   async (maxFormatVersion, step) => {

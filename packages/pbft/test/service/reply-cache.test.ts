@@ -67,7 +67,7 @@ test('the rules change at the upgrade entry, even within a batch, and a snapshot
   const copy = restored(table);
   expect([copy.version, table.clone().version]).toEqual([4, 4]);
   expect(apply(copy, [command(2), command(3)])).toEqual([failure('before'), encodeThrown(FAILURE_MARKER)]);
-  expect(() => ClientTable.decode(Uint8Array.of(0, 6, 0))).toThrow('version');
+  expect(() => ClientTable.decode(Uint8Array.of(0, 7, 0))).toThrow('version');
   expect(() => ClientTable.decode(Uint8Array.of(0, 3, 0))).toThrow('version');
 });
 
@@ -78,10 +78,10 @@ test('each entry is executed at the version of its position in the batch, and a 
   expect(classifyAll(table, batch).toExecute.map(({ formatVersion }) => formatVersion)).toEqual([3, 4, 5, 5]);
 });
 
-test('a snapshot keeps version 5, whose rules are those of version 4', () => {
-  const table = tableAt(5);
+test.each([5, 6])('a snapshot keeps version %i, whose cache has the rules of version 4', (version) => {
+  const table = tableAt(version);
   apply(table, [query(1)], [VALUE]);
-  expect([hex(table), restored(table).version, table.isEmpty]).toEqual(['000500', 5, true]);
+  expect([hex(table), restored(table).version, table.isEmpty]).toEqual([`000${version}00`, version, true]);
   apply(table, [command(1)], [failure('mine')]);
   expect([apply(restored(table), [command(1)]), table.isEmpty]).toEqual([[encodeThrown(FAILURE_MARKER)], false]);
 });
