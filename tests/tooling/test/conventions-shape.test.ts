@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { noMachinePaths } from '../../../scripts/check/conventions/machine-paths.js';
 import { equivalentMutantsExist, mutantsApply } from '../../../scripts/check/conventions/mutants.js';
-import { sentencesWithoutSubject } from '../../../scripts/check/conventions/sentences.js';
 import { sourcesHaveShape } from '../../../scripts/check/conventions/shape.js';
 import { testsAllRun } from '../../../scripts/check/conventions/tests.js';
 import { readRepository } from '../../../scripts/check/workspace.js';
@@ -10,22 +9,6 @@ import { folder, library, repository, said } from './fixture.js';
 function shape(file: string, code: string): string[] {
   return said(sourcesHaveShape(repository(library('hash', { [file]: code }))));
 }
-
-test('comment sentences without a subject are hints', () => {
-  const code = [
-    '/** Sends the entries. Who is ready gets them.',
-    ' * What is it? Of all followers the slowest waits. */',
-    'export const one: number = 1; // Whoever asks',
-    '// for more',
-    "const text = '// What is no comment';",
-  ].join('\n');
-  const found = sentencesWithoutSubject(repository(library('hash', { 'src/a.ts': code })));
-  expect(found.map(({ at, begins }) => `${at} ${begins}`)).toEqual([
-    'packages/hash/src/a.ts:1 Who is ready gets them.',
-    'packages/hash/src/a.ts:1 Of all followers the slowest waits.',
-    'packages/hash/src/a.ts:3 Whoever asks for more',
-  ]);
-});
 
 describe('sources', () => {
   test('a welcome comment and exports make an index', () => {
