@@ -56,7 +56,3 @@ export {
   signedMessages,
 } from './synchronous/signed-messages.js';
 export type { Verdict } from './synchronous/verdict.js';
-
-// Deprecated exports.
-
-export { every } from './deprecated.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { every, exploreAll, oralMessages, run, signedMessages } from '../src/index.js';
+import { exploreAll, oralMessages, run, signedMessages } from '../src/index.js';
 
 const counts = ({ executions, agreementViolations, validityViolations }) => [
   executions,
@@ -66,8 +66,4 @@ test('a commander who signs two orders costs (n−1)(n−3) messages more from m
   const twoOrders = ({ round, to }) => (round === 1 ? [{ order: to === 1 ? 'attack' : 'retreat', signers: [0] }] : []);
   expect([messages(1, 4), messages(2, 4), messages(3, 4)]).toEqual([9, 12, 12]);
   expect([messages(1, 7), messages(2, 7)]).toEqual([36, 60]);
-});
-
-test('every, which programs from the demo of release 0.11.10 import, is exploreAll', () => {
-  expect(every).toBe(exploreAll);
 });

@@ -27,11 +27,7 @@ test.each([
   expect(await response.json()).toMatchObject({ isVoter: false });
 });
 
-test('a CasRegister also emits the event under its deprecated name, abstains', async () => {
+test('a CasRegister refuses a listener for the core’s name of that event, which it would never call', async () => {
   const node = await startReplaced(CAS);
-  expect(await new Promise((resolve) => node.on('abstains', resolve))).toEqual({
-    type: 'abstains',
-    reason: 'replaced',
-  });
-  expect(() => node.on('abstains', null)).toThrow(TypeError);
+  expect(() => node.on('abstains', () => undefined)).toThrow('votingDisabled');
 });

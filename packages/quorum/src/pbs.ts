@@ -79,8 +79,6 @@ export interface Staleness {
   readonly withinVersions: (k: number) => number;
   /** Probability that a read sees a write that was acknowledged `ms` milliseconds earlier (t-visibility). Simulated. */
   readonly probabilityVisibleAfter: (ms: number) => number;
-  /** @deprecated Use `probabilityVisibleAfter`. */
-  readonly seenAfter: (ms: number) => number;
   /** Read latency in milliseconds at the quantile `share`, from 0 to 1. Simulated. */
   readonly readMs: (share: number) => number;
   /** Write latency in milliseconds at the quantile `share`, from 0 to 1. Simulated. */
@@ -134,18 +132,15 @@ export function pbs(options: PbsOptions): Staleness {
     signal?.throwIfAborted();
   });
 
-  function probabilityVisibleAfter(ms: number): number {
-    checkNumber('ms', ms, 0);
-    return countUpTo(waits, ms) / runs;
-  }
-
   return {
     withinVersions(k) {
       checkInteger('k', k, 1, Number.MAX_SAFE_INTEGER);
       return 1 - missed ** k;
     },
-    probabilityVisibleAfter,
-    seenAfter: probabilityVisibleAfter,
+    probabilityVisibleAfter(ms) {
+      checkNumber('ms', ms, 0);
+      return countUpTo(waits, ms) / runs;
+    },
     readMs: (share) => quantile(reads, share),
     writeMs: (share) => quantile(writes, share),
   };

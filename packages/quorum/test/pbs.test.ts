@@ -87,8 +87,3 @@ test.each([
 ])('%j is rejected', (more, message) => {
   expect(() => pbs({ n: 3, r: 1, w: 1, latencies: FITS.YMMR, ...more })).toThrow(message);
 });
-
-test('seenAfter, which a guide of 0.11.10 shows, equals probabilityVisibleAfter', () => {
-  const found = pbs({ n: 3, r: 1, w: 1, latencies: latencies(DISK, SSD), runs: 1_000 });
-  expect([0, 10].map(found.seenAfter)).toEqual([0, 10].map(found.probabilityVisibleAfter));
-});

@@ -38,8 +38,6 @@ export interface CasRegisterEvents extends Omit<DriverEvents<CasTypes>, 'event'>
    * lists its incarnation.
    */
   readonly votingDisabled: VotingDisabledEvent;
-  /** @deprecated Use `votingDisabled`. */
-  readonly abstains: Extract<CasEvent, { type: 'abstains' }>;
   /** The membership changed. During a change, the configuration has both the old and the new voters. */
   readonly configuration: Extract<CasEvent, { type: 'configuration' }>;
 }
@@ -126,18 +124,6 @@ export class CasRegister extends ProtocolNode<CasTypes, CasRegisterEvents> {
     });
     this.addDirectoryRemedy(() => LOST_DIRECTORY_REMEDY);
     driver.onStep((step) => this.contact.stepped(step, this.core.state));
-  }
-
-  /**
-   * Subscribes to an event, and returns a function that unsubscribes.
-   *
-   * @throws TypeError if the event name is unknown.
-   */
-  override on<K extends keyof CasRegisterEvents>(name: K, listener: (event: CasRegisterEvents[K]) => void): () => void {
-    if (name !== 'abstains') return super.on(name, listener);
-
-    if (typeof listener !== 'function') throw wrongType('listener', 'a function', listener);
-    return super.on('votingDisabled', ({ reason }) => listener({ type: 'abstains', reason } as CasRegisterEvents[K]));
   }
 
   /**
