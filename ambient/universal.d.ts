@@ -25,10 +25,6 @@ declare var TextDecoder: {
 
 declare function queueMicrotask(callback: () => void): void;
 
-declare function atob(data: string): string;
-
-declare function btoa(data: string): string;
-
 interface AbortSignal {
   readonly aborted: boolean;
   // biome-ignore lint/suspicious/noExplicitAny: Node and the DOM both say any.
