@@ -320,19 +320,6 @@ describe('releases', () => {
       expect(stateOf(s).holds).toEqual([]);
     }
   });
-
-  test('at format level 6, the alarm runs, and only the option pauses it', async () => {
-    const s = await single({ maxFormatLevel: 6 });
-    await expect(s.run(s.member('n1').pauseAlarm())).rejects.toThrow('restart each member with pauseAlarm: true');
-    await hold(s, 500);
-    await s.run(s.start('n1', { pauseAlarm: true }));
-    await s.advance(1_000);
-    expect([stateOf(s).runs, warningsOf(s)]).toEqual([[], warning('alarm-paused', 'restart this member')]);
-
-    await s.run(s.start('n1'));
-    await s.advance(200);
-    expect(stateOf(s).holds).toEqual([]);
-  });
 });
 
 test('a leader that knows of a divergence does not run the alarm', async () => {

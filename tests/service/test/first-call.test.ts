@@ -80,7 +80,7 @@ describe.each(PROTOCOL_NAMES)('the first call on %s', (protocol) => {
 
   test.each([
     ['changes nothing', {}, 0],
-    ['keeps its change under maxFormatLevel', HELD, 1],
+    ['changes nothing under maxFormatLevel', HELD, 0],
   ])('%s if it throws', async (_, options, expected) => {
     const s = await scenario(protocol, options);
     await expect(s.run(s.member('n1').call.addThenThrow())).rejects.toThrow('out of stock');

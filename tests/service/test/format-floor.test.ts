@@ -1,4 +1,4 @@
-/** A member serves no call below format level 6, and raises a cluster to that level with a majority. */
+/** A member serves no call below format level 7, and raises a cluster to that level with a majority. */
 import { describe, expect, test } from 'vitest';
 import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
 import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
@@ -29,7 +29,7 @@ describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
     },
   );
 
-  test.each([1, 2, 3, 4, 5])(
+  test.each([1, 2, 3, 4, 5, 6])(
     'a log at level %i rises while a member is down, which catches up later',
     async (level) => {
       const s = await clusterAtLevel(protocol, level);
@@ -75,18 +75,18 @@ test('a member that is held back refuses clients, but announces the floor', asyn
 });
 
 test.each([
-  [5, 6, 'sets maxFormatLevel to 5'],
-  [1, 6, 'is starting, or sets maxFormatLevel to 1'],
+  [6, 7, 'sets maxFormatLevel to 6'],
+  [1, 7, 'is starting, or sets maxFormatLevel to 1'],
   [4, 4, 'runs a release that supports only level 4'],
 ])('if peers announce %i of %i, every member names them and the remedy', async (announced, supported, reason) => {
   const s = await clusterAtLevel('Raft', 1);
   holdLevel(s, IDS, announced, supported);
   await s.advance(6_000);
-  const expected = `waiting for format level 6, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.11.10 or later, without the maxFormatLevel option`;
+  const expected = `waiting for format level 7, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.12.0 or later, without the maxFormatLevel option`;
   expect(s.logs).toContain(`${expected} {"node":"n1","cluster":"test"} warn`);
   for (let i = 0; i < 12; i++) {
     await s.advance(100);
-    for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 6');
+    for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 7');
   }
 
   holdLevel(s, []);
@@ -111,13 +111,13 @@ test('a new cluster starts although one of its members never publishes its code'
   const s = await scenario('Raft', { isStarted: false });
   s.isolate('n3');
   s.startInBackground('n3');
-  expect(await s.run(Promise.all(['n1', 'n2'].map((id) => levelAtStart(s, id))))).toEqual([6, 6]);
+  expect(await s.run(Promise.all(['n1', 'n2'].map((id) => levelAtStart(s, id))))).toEqual([7, 7]);
 });
 
 test.each([0, 1, MIN_FORMAT_LEVEL - 1])('maxFormatLevel: %i is rejected with the remedy', async (maxFormatLevel) => {
   const s = await scenario('Raft', { isStarted: false });
   await expect(s.start('n1', { maxFormatLevel })).rejects.toMatchObject({
     code: 'bad-option',
-    message: expect.stringMatching(/^maxFormatLevel must be at least 6.*remove the option on all members/),
+    message: expect.stringMatching(/^maxFormatLevel must be at least 7.*on 0.12.0, remove the option from all members/),
   });
 });

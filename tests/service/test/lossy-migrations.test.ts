@@ -9,6 +9,7 @@ import { handlersOf } from '../../../packages/core/src/replicated/definition.js'
 import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
 import { bank } from '../sharded-bank.js';
 import { deployment, MANUAL } from './deployment.js';
+import { servingAtLevel6 } from './old-level.js';
 import { PROTOCOL_NAMES } from './scenario.js';
 import { shardedBank } from './sharded-cluster.js';
 import { IDS, virtualTime } from './virtual-cluster.js';
@@ -117,12 +118,15 @@ test.each([
   ['shares', 6, true],
 ])("the state %s a constant in a migration's result at format level %i", async (_, maxFormatLevel, isShared) => {
   const plan = { name: 'free' };
+  const old = servingAtLevel6();
   const s = await cluster({ maxFormatLevel });
   await s.until(() => s.member('n1').status().formatLevel.active === maxFormatLevel);
   const next = release((state) => ({ ...state, plan, same: plan }));
   await s.deploy(next);
   await s.activate();
-  await s.deploy({ ...next, maxFormatLevel: 7 }, ONE); // This member replays the activation.
+  await s.run(Promise.all(IDS.map(s.crash)));
+  const upgraded = { ...next, ...old.upgrade() };
+  await s.run(Promise.all(IDS.map((id) => s.start(id, upgraded)))); // They replay the activation.
   await s.advance(200);
 
   for (const id of IDS) {

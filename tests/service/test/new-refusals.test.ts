@@ -1,6 +1,7 @@
 /** A command that succeeded on 0.11.10 must not lose its writes because a ring or sketch now refuses its call. */
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
+import { servingAtLevel6 } from './old-level.js';
 import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
 
 const withSketch = (use: () => unknown) => ({
@@ -15,32 +16,41 @@ const withSketch = (use: () => unknown) => ({
 const ACCEPTED = withSketch(() => undefined);
 const MISSPELT = withSketch(() => HyperLogLog.create({ precison: 10 } as never));
 const REMOVED = withSketch(() => (HyperLogLog.create() as never as { copy(): void }).copy());
-const UNCHECKED = { members: ['n1'], maxFormatLevel: 6, checkIntervalMs: 0 };
+const UNCHECKED = { members: ['n1'], checkIntervalMs: 0 };
 
 describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
+  /** Starts a cluster at level 6. `upgrade` restarts it on this release, which replays its log. */
+  async function oldCluster(options: object = {}) {
+    const old = servingAtLevel6();
+    const started = await virtualCluster(testCluster, { ...UNCHECKED, ...old.options, ...options });
+    const upgrade = (changes: object = {}) =>
+      started.run(started.cluster.restart('n1', { ...old.upgrade(), ...changes }));
+    return { ...started, upgrade };
+  }
+
   test.each([
     ['an unknown option', MISSPELT],
     ['a removed method', REMOVED],
   ])('a replay that throws for %s refuses the start, and keeps the log', async (_, code) => {
-    const { cluster, run, member } = await virtualCluster(testCluster, { ...UNCHECKED, ...ACCEPTED });
+    const { run, member, upgrade } = await oldCluster(ACCEPTED);
     await run(member('n1').call.add(10));
 
-    await expect(run(cluster.restart('n1', code))).rejects.toMatchObject({
+    await expect(upgrade(code)).rejects.toMatchObject({
       cause: { code: 'replay-mismatch', message: expect.stringMatching(/"add".*would be lost.*allowReplayMismatch/) },
     });
-    await run(cluster.restart('n1', ACCEPTED));
+    await upgrade(ACCEPTED);
     expect(await run(member('n1').query.count())).toBe(10);
   });
 
-  test('such an error does not stop a running member, and the option accepts its replay', async () => {
-    const { cluster, run, member } = await virtualCluster(testCluster, { ...UNCHECKED, ...MISSPELT });
+  test('the option accepts the replay of such an error', async () => {
+    const { run, member, upgrade } = await oldCluster(MISSPELT);
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
-    await run(cluster.restart('n1', { allowReplayMismatch: true }));
+    await upgrade({ allowReplayMismatch: true });
     expect(await run(member('n1').query.count())).toBe(0);
   });
 
-  test('a running member names the command and the members that have its writes, once', async () => {
-    const { logs, run, member } = await virtualCluster(testCluster, { ...UNCHECKED, ...MISSPELT });
+  test('a member that has caught up names the command and the members that have its writes, once', async () => {
+    const { logs, run, member } = await oldCluster(MISSPELT);
     for (const n of [1, 2]) await expect(run(member('n1').call.add(n))).rejects.toThrow('precison');
 
     expect(logs.filter((line) => line.includes('stop the upgrade'))).toEqual([
@@ -52,21 +62,17 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     ['a later state check confirms the outcome', { checkIntervalMs: 200 }],
     ['the entry is a transaction', { maxFormatLevel: 7 }],
   ])('a replay starts if %s', async (_, options) => {
-    const { cluster, run, advance, member } = await virtualCluster(testCluster, {
-      ...UNCHECKED,
-      ...MISSPELT,
-      ...options,
-    });
+    const { run, advance, member, upgrade } = await oldCluster({ ...MISSPELT, ...options });
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
     await advance(2_000);
-    await run(cluster.restart('n1'));
+    await upgrade();
     expect(await run(member('n1').query.count())).toBe(0);
   });
 
-  test("a replay starts after a command's own error", async () => {
-    const { cluster, run, member } = await virtualCluster(testCluster, UNCHECKED);
+  test("a replay starts after a command's own error, and keeps that command's change", async () => {
+    const { run, member, upgrade } = await oldCluster();
     await expect(run(member('n1').call.addThenThrow())).rejects.toThrow('out of stock');
-    await run(cluster.restart('n1'));
+    await upgrade();
     expect(await run(member('n1').query.count())).toBe(1);
   });
 });

@@ -1,9 +1,11 @@
 /**
  * Makes the log of a cluster below the format floor. Its members stay in their start, because their peers answer like
- * members of 0.11 that set `maxFormatLevel`. The test appends the entries that those would have written.
+ * older members that set `maxFormatLevel`. The test appends the entries that those would have written.
  */
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
+import { onTestFinished, vi } from 'vitest';
 import { manifestsOf } from '../../../packages/core/src/replicated/definition.js';
+import * as formatLevels from '../../../packages/core/src/replicated/format-level.js';
 import { decodeCallResult, encodeCall } from '../../../packages/core/src/replicated/log-format.js';
 import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
 import { type Scenario, scenario } from './scenario.js';
@@ -70,6 +72,23 @@ export async function clusterAtLevel(protocol: Parameters<typeof scenario>[0], l
       await s.run(Promise.all(IDS.map(s.crash)));
       holdLevel(s, []);
       return s.run(Promise.all(ids.map((id) => s.start(id, changes))));
+    },
+  };
+}
+
+/**
+ * Lets members serve at level 6, as those of 0.12.0 do with the returned options, so that a test can write such a log
+ * through the service's API. The floor is back after `upgrade()`, or when the test ends.
+ */
+export function servingAtLevel6() {
+  const floor = vi.spyOn(formatLevels, 'MIN_FORMAT_LEVEL', 'get').mockReturnValue(6 as never);
+  onTestFinished(() => floor.mockRestore());
+  return {
+    options: { maxFormatLevel: 6 },
+    /** Returns the options with which members restart on this release. */
+    upgrade() {
+      floor.mockRestore();
+      return { maxFormatLevel: undefined };
     },
   };
 }

@@ -46,19 +46,14 @@ describe('a strict test cluster', () => {
     await expect(close()).rejects.toMatchObject({ code: 'strict-check-failed' });
   });
 
-  test.each<[string, () => unknown, string]>([
-    ['Math.random()', () => Math.random() < 2, 'called Math.random()'],
-    ['Date.now()', () => Math.floor(Date.now() / 86_400_000), 'differ in state.items[2]'],
-    ['new Date()', () => new Date(), 'differ in state.items[2]'],
-  ])('accepts a command that stores %s, unless the cluster is below format level 7', async (_, value, text) => {
-    const commands = { keep: ({ items }: State) => void items.push(value()) };
-    const current = await strictCluster(commands, {});
-    await current.run(current.db.call.keep());
-    await current.close();
-
-    const held = await strictCluster(commands, {}, { maxFormatLevel: 6 });
-    await expect(held.run(held.db.call.keep())).rejects.toThrow(text);
-    await expect(held.close()).rejects.toThrow('the command "keep"');
+  test.each<[string, () => unknown]>([
+    ['Math.random()', () => Math.random() < 2],
+    ['Date.now()', () => Math.floor(Date.now() / 86_400_000)],
+    ['new Date()', () => new Date()],
+  ])('accepts a command that stores %s', async (_, value) => {
+    const { run, db, close } = await strictCluster({ keep: ({ items }) => items.push(value()) }, {});
+    expect(await run(db.call.keep())).toBe(3);
+    await close();
   });
 
   test('accepts changes that are undone: those of a query, and of a command that throws', async () => {
@@ -110,12 +105,6 @@ describe('a strict test cluster', () => {
     await run(db.call.copied());
     await expect(run(db.call.shallow())).rejects.toThrow(/constant in state.items\[4\].tags .*structuredClone/);
     await expect(close()).rejects.toThrow('"shallow"');
-  });
-
-  test('rejects a read callback that changes the state below format level 7', async () => {
-    const { run, db, close } = await strictCluster({}, {}, { maxFormatLevel: 6 });
-    await expect(run(db.read(({ items }) => items.pop()))).rejects.toThrow('a read callback changed state.items');
-    await expect(close()).rejects.toThrow('a read callback');
   });
 
   test('warns once about a stored NaN', async () => {

@@ -7,6 +7,7 @@ import * as raft from '@dsys/raft/service-testing';
 import { defineSharded } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { bank } from '../sharded-bank.js';
+import { servingAtLevel6 } from './old-level.js';
 import { shardedBank } from './sharded-cluster.js';
 import { virtualTime } from './virtual-cluster.js';
 
@@ -127,8 +128,8 @@ describe('on shards', () => {
     expect(await balances()).toEqual([100, 0]);
   });
 
-  test('below format level 7, a lossy value is stored without its lost part', async () => {
-    const { run, db, balances } = await shardedBank({ maxFormatLevel: 6 }, 'Raft', definition);
+  test('a log of format level 6 stores a lossy value without its lost part', async () => {
+    const { run, db, balances } = await shardedBank(servingAtLevel6().options, 'Raft', definition);
     await run(db.at('ada').store('Map'));
     expect(await balances()).toEqual([0, 0]);
   });

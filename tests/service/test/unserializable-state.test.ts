@@ -1,6 +1,7 @@
 /** Before transactions, a command has stored a `Buffer`, which a snapshot cannot hold. */
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
+import { servingAtLevel6 } from './old-level.js';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
@@ -18,7 +19,7 @@ const ledger = (store = same, read = same) => ({
 
 describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   test('checkState() names the value when it times out', async () => {
-    const s = await scenario(protocol, { ...ledger(), maxFormatLevel: 6 });
+    const s = await scenario(protocol, { ...ledger(), ...servingAtLevel6().options });
     await s.run(s.member('n1').call.append('a'));
     const startMs = s.clock.now();
     await expect(s.run(s.member('n1').checkState({ timeoutMs: 1_000 }))).rejects.toMatchObject({
@@ -30,7 +31,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('the warning names both conversions, which keep every stored value', async () => {
-    const s = await scenario(protocol, { ...ledger(), maxFormatLevel: 6 });
+    const s = await scenario(protocol, { ...ledger(), ...servingAtLevel6().options });
     const idsOn = (id: string) => s.run(s.member(id).read(({ ids }) => ids));
     for (const data of ['a', 'b', 'c']) await s.run(s.member('n1').call.append(data));
     await expect(s.run(s.member('n1').snapshot())).rejects.toThrow('state.head');
@@ -48,7 +49,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('a migration that stores a Buffer also gets both conversions', async () => {
-    const s = await scenario(protocol, { ...ledger(), maxFormatLevel: 6 });
+    const s = await scenario(protocol, { ...ledger(), ...servingAtLevel6().options });
     const migrate = (state) => ({ ...state, lastCommittedBlockHash: Buffer.alloc(32) });
     for (const id of IDS) await s.run(s.start(id, { stateVersion: 2, previous: ledger(), migrate }));
     await s.until(() => s.logs.some((line) => /new Uint8Array\(buffer\).*Buffer\.from\(bytes\)/.test(line)));
@@ -56,7 +57,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('a Buffer in a result arrives as a plain Uint8Array, so no result has that warning', async () => {
-    const s = await scenario(protocol, { ...ledger(), maxFormatLevel: 6 });
+    const s = await scenario(protocol, { ...ledger(), ...servingAtLevel6().options });
     const result = await s.run(s.member('n1').call.append(Buffer.from('a')));
     expect([result.constructor, result.length]).toEqual([Uint8Array, 32]);
   });

@@ -97,7 +97,7 @@ export class MemberProcess {
       id,
       members: addressesOf(site.shards[shard]!),
       create: 'if-all-empty',
-      ...(isHeld && { maxFormatLevel: 6 }),
+      ...(isHeld && { maxFormatLevel: 7 }),
       activation: site.activation,
       checkIntervalMs: 1_500,
       nodeOptions: { ...NODE_OPTIONS, snapshotAfterBytes: 8_000 },

@@ -41,7 +41,7 @@ export const CASES = {
   locked: 'an attempt starts while a key is locked',
   released: 'a shard that has voted learns of an abort',
   expired: 'an attempt ends for a missing report',
-  throwsWhileHeld: 'a command changes a value and throws at level 6',
+  throwsWhileHeld: 'a command changes a value and throws at level 7',
   throwsAfterRise: 'a command changes a value and throws at the newest level',
   risen: 'the format level rises when the last member drops maxFormatLevel',
 } as const;

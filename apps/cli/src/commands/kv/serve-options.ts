@@ -82,9 +82,9 @@ export const serveOptions = (): Option[] => [
     new Option('--avoid-leadership', 'pass leadership on to a healthy voter without this flag; for distant members'),
     integerOption(
       '--max-format-level <n>',
-      'highest format level to allow, at least 6; it keeps a rollback possible if a release adds a level (default: 7)',
+      'highest format level to allow, at least 7; it keeps a rollback possible if a release adds a level (default: 8)',
       1,
-      7,
+      8,
     ),
     new Option(
       '--admin <address>',

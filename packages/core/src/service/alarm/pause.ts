@@ -5,7 +5,6 @@
 
 import type { HealthIssue } from '../../driver/telemetry/health.js';
 import { NotApplied } from '../../replicated/errors.js';
-import { ALARM_PAUSE_LEVEL } from '../../replicated/format-level.js';
 import type { Deadline } from '../deadline.js';
 import type { Task } from '../member/background-tasks.js';
 import type { LogAccess } from '../member/log-access.js';
@@ -31,12 +30,8 @@ export class AlarmPause implements Task {
     return this.isLocal || this.context.registry().isAlarmPaused;
   }
 
-  private get isSupported(): boolean {
-    return this.context.registry().formatLevel >= ALARM_PAUSE_LEVEL;
-  }
-
   isPending(): boolean {
-    return this.isLocal && this.isSupported;
+    return this.isLocal;
   }
 
   async tick(): Promise<void> {
@@ -46,26 +41,18 @@ export class AlarmPause implements Task {
 
   async pause(deadline: Deadline): Promise<void> {
     this.checkService('pauseAlarm');
-    if (!this.isSupported) {
-      throw new NotApplied(
-        'rejected',
-        `pauseAlarm requires format level ${ALARM_PAUSE_LEVEL}, but the cluster is at level ${this.context.registry().formatLevel}. Until it rises, restart each member with pauseAlarm: true.`,
-      );
-    }
     await this.context.system({ type: 'setAlarmPaused', isPaused: true }, deadline);
   }
 
   async resume(deadline: Deadline): Promise<void> {
     this.checkService('resumeAlarm');
-    if (this.isSupported) await this.context.system({ type: 'setAlarmPaused', isPaused: false }, deadline);
+    await this.context.system({ type: 'setAlarmPaused', isPaused: false }, deadline);
     this.isLocal = false;
   }
 
   warnings(): HealthIssue[] {
     if (!this.isPaused) return [];
-    const remedy = this.isSupported
-      ? `call resumeAlarm(), or run dsys ${this.context.family} resume-alarm`
-      : 'restart this member without pauseAlarm';
+    const remedy = `call resumeAlarm(), or run dsys ${this.context.family} resume-alarm`;
     return [{ code: 'alarm-paused', detail: `The alarm is paused. To resume it, ${remedy}.` }];
   }
 

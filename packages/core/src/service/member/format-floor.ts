@@ -125,7 +125,7 @@ export class FormatFloor {
     this.waits.waitingFor(
       `format level ${MIN_FORMAT_LEVEL}, below which this release serves no calls`,
       holders.map((holder) => `${holder.id} ${reasonOf(holder)}`).join('; '),
-      `Restart ${ids} on release 0.11.10 or later, without the maxFormatLevel option`,
+      `Restart ${ids} on release 0.12.0 or later, without the maxFormatLevel option`,
     );
   }
 

@@ -1,4 +1,4 @@
-/** The rounds in which the leader n1 raises the format level from the floor to 7, and the index of a restored cluster. */
+/** The rounds in which the leader n1 raises the format level from the floor to 8, and the index of a restored cluster. */
 import { expect, test, vi } from 'vitest';
 import { refusal } from '../../../src/replicated/wire-format.js';
 import { LevelNegotiation } from '../../../src/service/member/level-negotiation.js';
@@ -16,17 +16,17 @@ const record = {
   initialMembers: [],
   peers: [],
 } as const;
-const level = (announced: number, supported = 7) => ({ type: 'level', diskId: 'n2', announced, supported }) as const;
+const level = (announced: number, supported = 8) => ({ type: 'level', diskId: 'n2', announced, supported }) as const;
 
 /** `reply` is that of n2. */
 function leaderWith(
   reply: ReturnType<Script>,
-  { formatLevel = 6, isCommitted = true, ...changes }: Record<string, unknown> = {},
+  { formatLevel = 7, isCommitted = true, ...changes }: Record<string, unknown> = {},
 ) {
   const { sender, clock, sent } = scriptedNetwork(() => reply);
   const machine = { formatLevel };
-  const settings = { name: 'shop', maxFormatLevel: 7, log: vi.fn() };
-  const propose = vi.fn(async () => isCommitted && Object.assign(machine, { formatLevel: 7 }));
+  const settings = { name: 'shop', maxFormatLevel: 8, log: vi.fn() };
+  const propose = vi.fn(async () => isCommitted && Object.assign(machine, { formatLevel: 8 }));
   const node = { propose, status: () => ({ members: { voters: peers('n1', 'n2') } }) };
   const registry = () => registryOf({ n1: {}, n2: {} });
   const calls = { sync: async () => true, trySystem: vi.fn(async () => true) };
@@ -53,9 +53,9 @@ test.each([
   ['reports no raise that did not commit', { isCommitted: false }, [1, 1, 0]],
   ['proposes nothing with an outdated registry', { sync: async () => false }, [1, 0, 0]],
   ['does nothing on a follower', { leader: 'n2' }, [0, 0, 0]],
-  ['does nothing at the highest level', { formatLevel: 7 }, [0, 0, 0]],
+  ['does nothing at the highest level', { formatLevel: 8 }, [0, 0, 0]],
 ])('a tick %s', async (_, changes, [requests, proposals, logs]) => {
-  const { levels, sent, propose, settings } = leaderWith(level(7), changes);
+  const { levels, sent, propose, settings } = leaderWith(level(8), changes);
   await levels.tick();
   expect(sent).toHaveLength(requests!);
   expect(propose).toHaveBeenCalledTimes(proposals!);
@@ -63,7 +63,7 @@ test.each([
 });
 
 test('the leader also asks a member that is only in the registry', async () => {
-  const { levels, sent } = leaderWith(level(7), { registry: () => registryOf({ n1: {}, n2: {}, n3: {} }) });
+  const { levels, sent } = leaderWith(level(8), { registry: () => registryOf({ n1: {}, n2: {}, n3: {} }) });
   await levels.tick();
   expect(sent).toHaveLength(2);
 });
@@ -74,32 +74,32 @@ test.each([
   ['an invited member', () => registryOf({ n1: {}, n2: { state: 'invited' } })],
   ['a membership change', () => ({ ...registryOf({ n1: {}, n2: {} }), epoch: epochs++ })],
 ])('%s prevents the raise', async (_, registry) => {
-  const { levels, propose } = leaderWith(level(7), { registry });
+  const { levels, propose } = leaderWith(level(8), { registry });
   await levels.tick();
   expect(propose).not.toHaveBeenCalled();
 });
 
 test.each([
-  [level(6), null],
-  [level(6, 6), 'runs an older release'],
-  [{ ...level(7), diskId: 'other' }, 'cannot reach'],
+  [level(7), null],
+  [level(7, 7), 'runs an older release'],
+  [{ ...level(8), diskId: 'other' }, 'cannot reach'],
   [undefined, 'cannot reach'],
-])('at level 7, the objection to an empty disk with the reply %j is "%s"', async (reply, text) => {
-  const { levels } = leaderWith(reply, { formatLevel: 7 });
+])('at level 8, the objection to an empty disk with the reply %j is "%s"', async (reply, text) => {
+  const { levels } = leaderWith(reply, { formatLevel: 8 });
   const objection = await levels.objectionTo({ id: 'n2', address: 'n2', diskId: 'n2' } as never);
   expect(objection).toEqual(text && { ...refusal('unavailable'), detail: expect.stringContaining(text) });
 });
 
 test('a disk that is refused again is logged once', async () => {
-  const { levels, settings } = leaderWith(level(6, 6), { formatLevel: 7 });
+  const { levels, settings } = leaderWith(level(7, 7), { formatLevel: 8 });
   for (let i = 0; i < 2; i++) await levels.objectionTo({ id: 'n2', address: 'n2', diskId: 'n2' } as never);
   expect(settings.log).toHaveBeenCalledOnce();
 });
 
 test.each([
-  [7, []],
-  [8, [{ code: 'format-level-exceeded' }]],
-])('with maxFormatLevel 7, a cluster at level %i has the warnings %j', (formatLevel, expected) => {
+  [8, []],
+  [9, [{ code: 'format-level-exceeded' }]],
+])('with maxFormatLevel 8, a cluster at level %i has the warnings %j', (formatLevel, expected) => {
   expect(leaderWith(undefined, { formatLevel }).levels.warnings()).toMatchObject(expected);
 });
 
@@ -116,10 +116,10 @@ test('the pause between rounds doubles', async () => {
 
 test.each([
   [refusal('unavailable'), 'n2 does not respond'],
-  [{ ...level(7), diskId: 'other' }, 'n2 has not joined with its present disk'],
-  [level(6), 'n2 is starting'],
-  [level(6, 6), 'n2 runs an older release'],
-  [level(7), null],
+  [{ ...level(8), diskId: 'other' }, 'n2 has not joined with its present disk'],
+  [level(7), 'n2 is starting'],
+  [level(7, 7), 'n2 runs an older release'],
+  [level(8), null],
 ])('ten minutes after the reply %j, the warning is "%s"', async (reply, text) => {
   const { levels, clock } = leaderWith(reply);
   await levels.tick();
@@ -132,7 +132,7 @@ test('the warning and the rounds end once the level has been raised', async () =
   await levels.tick();
   clock.stall(600_000);
   expect(levels.warnings()).toHaveLength(1);
-  machine.formatLevel = 7;
+  machine.formatLevel = 8;
   await levels.tick();
   expect([levels.warnings(), sent.length]).toEqual([[], 1]);
 });

@@ -1,59 +1,38 @@
-/** Commands that change the state and then throw, before, during and after the rise to the format level of transactions. */
+/** Commands that change the state and then throw, before, during and after a rise of the format level. */
 import { chance, shuffle } from '@dsys/core';
-import { CommandFailed, NotApplied } from '@dsys/core/service';
+import { CommandFailed } from '@dsys/core/service';
 import type { Process } from '../process.js';
 import type { Episode, Workload } from '../types.js';
 import { ATTEMPTS, type Client, type Db } from './definition.js';
 
-/** The last level at which a command that throws keeps its changes. */
-export const HELD_LEVEL = 6;
+/** The level of the previous release. */
+export const HELD_LEVEL = 7;
 
-const KEPT = 'a command that throws keeps its changes at level 6';
-const UNDONE = 'a command that throws changes nothing from level 7';
-const BOTH = 'one state has a failed command that kept its changes, and lacks a later one';
+const WHILE_HELD = 'a command throws while maxFormatLevel holds the level';
+const AFTER_RISE = 'a command throws at the newest level';
 
 const levelOf = (db: Db): number => db.status().formatLevel.active;
 
 export const failedCommands: Workload<Db, Client> = {
-  invariant: 'a command that throws keeps its changes below level 7, and none from it',
-  cases: [KEPT, UNDONE, BOTH],
-  create({ violated, covered }, cluster) {
-    /** Whether each call must have kept its change. A call that overlaps the rise or a restore has no entry. */
-    const expected = new Map<string, boolean>();
+  invariant: 'a command that throws changes nothing',
+  cases: [WHILE_HELD, AFTER_RISE],
+  create({ violated, covered }) {
     let started = 0;
-    /** The latest restore after which a member has shown the new level. A restore can bring an older level back. */
-    let risenAfterRestores = -1;
 
     async function attempt(db: Db | Client, options = {}): Promise<void> {
       const id = `${++started}`;
-      if ('node' in db && levelOf(db) > HELD_LEVEL) risenAfterRestores = cluster.restores;
-      const hasRisen = risenAfterRestores === cluster.restores;
-      if (hasRisen) expected.set(id, false);
-
       try {
         await db.with(options).call.attempt(id);
         violated(`Attempt ${id} did not throw.`);
       } catch (error) {
-        if (error instanceof NotApplied) expected.set(id, false);
         if (!(error instanceof CommandFailed)) throw error;
-        if (hasRisen) covered(UNDONE);
-
-        // A member has applied its own call, so the call ran at its present level or below.
-        if ('node' in db && levelOf(db) <= HELD_LEVEL && !cluster.mayLoseWrites) {
-          expected.set(id, true);
-          covered(KEPT);
-        }
+        if ('node' in db) covered(levelOf(db) > HELD_LEVEL ? AFTER_RISE : WHILE_HELD);
       }
     }
 
     async function verify(db: Db | Client, options = {}): Promise<void> {
-      const known = [...expected];
-      const ids = ((await db.with(options).query.get(ATTEMPTS)) ?? '').split(' ');
-      if (new Set(ids).size < ids.length) violated(`An attempt ran twice: ${ids}.`);
-      for (const [id, isKept] of known) {
-        if (ids.includes(id) !== isKept) violated(`Attempt ${id} has ${isKept ? 'lost' : 'kept'} its change.`);
-      }
-      if (risenAfterRestores >= 0 && known.some(([, isKept]) => isKept) && known.at(-1)![1] === false) covered(BOTH);
+      const ids = await db.with(options).query.get(ATTEMPTS);
+      if (ids) violated(`These attempts have kept their changes: ${ids}.`);
     }
 
     const attemptAndVerify = (db: Db | Client, options = {}): Promise<void> =>
