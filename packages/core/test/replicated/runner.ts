@@ -7,6 +7,12 @@ import { encodeValue } from '../../src/values/values.js';
 export const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
 
 export function runnerOf(state: object, types?: object): CommandRunner {
+  const runner = level7RunnerOf(state, types);
+  runner.hasFullUndo = true;
+  return runner;
+}
+
+export function level7RunnerOf(state: object, types?: object): CommandRunner {
   const runner = new CommandRunner(handlersOf({ types, state: {}, commands: { unused: () => 0 } }), 2 ** 24);
   runner.state = state;
   runner.isTransactional = true;

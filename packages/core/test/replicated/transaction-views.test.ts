@@ -85,6 +85,7 @@ const ARRAYS: Record<string, Command> = {
   'changes the items of a loop': ({ list }) => {
     for (const item of list) item.n++;
   },
+  'is changed through a proxy': ({ list }) => [new Proxy(list, {}).push(4), (new Proxy(list, {}).length = 2)],
   'lends its methods': ({ list, record }) => [list.slice.call([1, 2], 1), list.push.call(record, 4)],
   'is frozen': ({ frozenList: list }) => [
     ...['0', '2', 'x', 'length'].map((key) => Reflect.set(list, key, 2)),
@@ -127,6 +128,11 @@ const OBJECTS: Record<string, Command> = {
     return [record, dictionary].map((each) => Reflect.set(each, '__proto__', { n: 1 }));
   },
   'assigns a number to "__proto__"': ({ record }) => Reflect.set(record, '__proto__', 5),
+  'has an heir that is written to': ({ record, frozen }) => [
+    { ...Object.assign(Object.create(record), { a: 2, x: 3 }) },
+    Reflect.set(Object.create(frozen), 'a', 2),
+  ],
+  'is changed through a proxy': ({ record }) => [new Proxy(record, {}).a++, (new Proxy(record, {}).x = 1)],
   'defines a field again': ({ record }) => Object.defineProperty(record, 'a', { enumerable: true }),
   'is frozen': ({ frozen }) => [
     ...['a', 'x'].flatMap((key) => [Reflect.set(frozen, key, 2), Reflect.deleteProperty(frozen, key)]),
@@ -245,6 +251,10 @@ describe('a view of a collection', () => {
     expect(call(runner, (map) => [map.x, map.size])).toEqual([undefined, 100]);
   });
 
+  test('has no own properties, which would take memory and make V8 copy every Set slowly', () => {
+    expect(call(runnerOf(initial()), ({ map, set }) => [map, set].flatMap(Reflect.ownKeys))).toEqual([]);
+  });
+
   test('shows the changes of earlier commands once', () => {
     const runner = runnerOf(new Set([1]));
     call(runner, (set) => void set.add(2));
@@ -361,5 +371,40 @@ describe('a refusal', () => {
     const state = initial();
     expect(() => call(runnerOf(state), ({ since }) => (since.zone = 'UTC'))).toThrow('state.since cannot');
     expect(Object.keys(state.since)).toEqual([]);
+  });
+});
+
+describe('a scan', () => {
+  const board = () => {
+    const columns = [{}, {}];
+    return { columns, cards: numbers(300).map((n) => ({ n, column: columns[n % 2] })) };
+  };
+  const count = ({ cards, columns }) => cards.filter((card) => card.column === columns[0]).length;
+
+  test('sees one view of each record, however often it runs', () => {
+    const runner = runnerOf(board());
+    const scan = (state) => [count(state), state.cards.every((card, i) => card === state.cards[i])];
+    expect(numbers(3).map(() => runner.read(scan))).toEqual(Array(3).fill([150, true]));
+  });
+
+  test('leaves no view that a later command could find in a WeakSet', () => {
+    const [runner, seen] = [runnerOf(board()), new WeakSet()];
+    runner.read(({ cards }) => cards.map((card) => seen.add(card)).length);
+    expect(call(runner, ({ cards }) => cards.some((card) => seen.has(card)))).toBe(false);
+  });
+
+  test('keeps its views while another transaction scans the same records in another order', () => {
+    const state = board();
+    const scan: Command = ({ cards }) => {
+      const before = [...cards];
+      runnerOf(state).read((other) => other.cards.toReversed().length);
+      return cards.every((card, i) => card === before[i]);
+    };
+    expect(call(runnerOf(state), scan)).toBe(true);
+  });
+
+  test('sees one view of each frozen record from before transactions', () => {
+    const runner = runnerOf(numbers(300).map((n) => Object.freeze({ n })));
+    expect(runner.read((list) => list.every((record, i) => record === list[i]))).toBe(true);
   });
 });
