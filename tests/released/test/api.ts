@@ -1,6 +1,9 @@
 /** The names that mixed-version tests use. `make.ts` bundles this file with the packages of the latest release. */
+export { BloomFilter } from '@dsys/bloom';
+export { CountMinSketch } from '@dsys/cms';
 export { listenForClients, openClient } from '@dsys/core/clients';
 export { withSessions } from '@dsys/core/sessions';
+export { HyperLogLog } from '@dsys/hll';
 export { openKv } from '@dsys/kv';
 export { distribute } from '@dsys/kv/distribute';
 export { connectKv } from '@dsys/kv/etcd-client';
@@ -15,7 +18,7 @@ export { clientAdapter, openStore } from '@dsys/quorum/clients';
 export { QuorumNode } from '@dsys/quorum/driver';
 export { openQuorum } from '@dsys/quorum/service';
 export { RaftNode } from '@dsys/raft/driver';
-export { connect, replicate as replicateOnRaft } from '@dsys/raft/service';
+export { connect, original, replicate as replicateOnRaft } from '@dsys/raft/service';
 export { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 export { memoryNetwork, multiplex } from '@dsys/transport';
 export { openTcp } from '@dsys/transport/tcp';

@@ -8,10 +8,11 @@ import { openQuorum } from '@dsys/quorum/service';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { expect, test } from 'vitest';
 import { connectToPbft, replicateOnPbft } from './api.js';
-import { FORMAT_LEVEL, FOUR, NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { contentsOf, ledgerWith, type Protocol, QUORUM_STORE, REPLICATE, toJson } from './clusters-0.1.0.js';
 import { LISTS } from './clusters-0.4.0.js';
 import { keysAndLeases } from './clusters-0.5.0.js';
+import { FORMAT_LEVEL, MIN_FORMAT_LEVEL, PBFT_VERSION } from './levels.js';
 import type { ReleasedData } from './released-data.js';
 import { type Kind, NAMES, PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
 
@@ -38,9 +39,11 @@ async function checkService({ closedLater, optionsOf }: ReleasedData, ledger: { 
     REPLICATE[protocol]({ ...ledgerWith(1), ...optionsOf(NAMES[protocol], id, THREE) }).then(closedLater);
 
   const [n2, n3] = await Promise.all([start('n2'), start('n3')]);
+  // The command changes the ledger before it throws, so it shows whether the level has risen before the first call.
+  await expect(n2.call.deposit(-1)).rejects.toThrow('must not be negative');
   for (const member of [n2, n3]) expect(await member.read(toJson), member.id).toEqual(ledger);
   await n3.call.deposit(1);
-  expect(n3.status().formatLevel.active).toBe(RELEASED_LEVEL);
+  expect(n3.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
   expect(await n2.query.balance()).toBe(ledger.balance + 1);
 
   const n1 = await start('n1');
@@ -57,7 +60,7 @@ async function checkKv({ closedLater, optionsOf }: ReleasedData, contents: unkno
   for (const kv of [n2, n3]) expect(await keysAndLeases(kv), kv.id).toEqual(contents);
   for (const stage of ['first', 'second', 'missed']) expect(await n3.tryLock(`${stage}/lock`), stage).toBeNull();
   const { revision } = await n3.put('new', '', { ttlSeconds: 600 });
-  expect(n3.status().formatLevel.active).toBe(RELEASED_LEVEL);
+  expect(n3.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
 
   const n1 = await start('n1');
   expect((await n1.get('new'))?.modRevision).toBe(revision);
@@ -80,7 +83,7 @@ async function checkShards({ closedLater, dirOf, optionsOf }: ReleasedData, cont
   const both = closedLater(db).at('ada', 'bob');
   expect(await both.read()).toEqual(contents);
   await both.append('new');
-  await until(() => [...n2, ...n3].every((member) => member.status().formatLevel.active === RELEASED_LEVEL));
+  await until(() => [...n2, ...n3].every((member) => member.status().formatLevel.active === MIN_FORMAT_LEVEL));
 
   // Without n2, each shard needs n1 for a write.
   const n1 = await startMachine('n1');
@@ -127,7 +130,7 @@ async function checkPbft({ closedLater, dirOf, optionsOf }: ReleasedData, items:
   const { executed } = others[0]!.node.status();
   const n1 = await start('n1');
   await until(() => n1.node.status().executed >= executed);
-  await until(() => [n1, ...others].every(({ formatVersion }) => formatVersion === 5));
+  await until(() => [n1, ...others].every(({ formatVersion }) => formatVersion === PBFT_VERSION));
   expect(await bob.query.list()).toEqual([...items, 'new']);
 }
 

@@ -1,5 +1,6 @@
 /** Writes the samples that `standard-clusters.ts` describes. Each has the contents that the release read in `contents.json`. */
 import { writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KvMember } from '@dsys/kv';
@@ -18,23 +19,30 @@ import {
 import { LISTS, TTL_SECONDS } from './clusters-0.4.0.js';
 import { keysAndLeases } from './clusters-0.5.0.js';
 import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
+import { RELEASED_PBFT_VERSION } from './releases.js';
 import { type Kind, NAMES, type PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
 import { closeAll, initPbft } from './writer-steps.js';
 
 type LogMember = Pick<KvMember, 'id' | 'node' | 'close'>;
 
-export const WRITERS: Readonly<Record<Kind, () => Promise<void>>> = {
-  raft: () => writeService('raft'),
-  paxos: () => writeService('paxos'),
+/** `heldAt` is the format level, or PBFT's version, at which an option holds the cluster. */
+export const WRITERS: Readonly<Record<Kind, (heldAt?: number) => Promise<void>>> = {
+  raft: (heldAt) => writeService('raft', heldAt),
+  paxos: (heldAt) => writeService('paxos', heldAt),
   kv: writeKv,
   shards: writeShards,
   quorum: writeQuorum,
   pbft: writePbft,
 };
 
-async function writeService(protocol: Protocol): Promise<void> {
+async function writeService(protocol: Protocol, maxFormatLevel?: number): Promise<void> {
   const start = async (id: string) =>
-    REPLICATE[protocol]({ ...ledgerWith(1), ...(await memberOptions(protocol, id)), checkIntervalMs: 200 });
+    REPLICATE[protocol]({
+      ...ledgerWith(1),
+      ...(await memberOptions(protocol, id)),
+      maxFormatLevel,
+      checkIntervalMs: 200,
+    });
   const members = await Promise.all(THREE.map(start));
   const n1 = members[0]!;
 
@@ -46,11 +54,12 @@ async function writeService(protocol: Protocol): Promise<void> {
     await client.call.note(stage, valueOfEveryType());
     await sleep(600); // The members log their checksums.
   });
-  await finish(protocol, await n1.read(toJson), [client, ...members]);
+  await finish(protocol, await n1.read(toJson), [client, ...members], maxFormatLevel);
 }
 
-async function writeKv(): Promise<void> {
-  const start = async (id: string) => api.openKv({ ...(await memberOptions('kv', id)), history: 'manual' });
+async function writeKv(maxFormatLevel?: number): Promise<void> {
+  const start = async (id: string) =>
+    api.openKv({ ...(await memberOptions('kv', id)), maxFormatLevel, history: 'manual' });
   const members = await Promise.all(THREE.map(start));
   const kv = members[0]!;
 
@@ -63,14 +72,14 @@ async function writeKv(): Promise<void> {
     await kv.put(`${stage}/with-ttl`, '', ttl);
     await kv.lock(`${stage}/lock`, ttl);
   });
-  await finish('kv', await keysAndLeases(kv), members);
+  await finish('kv', await keysAndLeases(kv), members, maxFormatLevel);
 }
 
-async function writeShards(): Promise<void> {
+async function writeShards(maxFormatLevel?: number): Promise<void> {
   const lists = api.defineSharded(LISTS);
   async function start(id: string, shard: number) {
     const { members: _, ...options } = await memberOptions('shards', id, `${id}-shard-${shard}`);
-    return api.replicateShard(lists, { ...options, shards: SHARDS_OF_THREE, shard });
+    return api.replicateShard(lists, { ...options, maxFormatLevel, shards: SHARDS_OF_THREE, shard });
   }
   const members = await Promise.all([0, 1].flatMap((shard) => THREE.map((id) => start(id, shard))));
 
@@ -79,7 +88,7 @@ async function writeShards(): Promise<void> {
     await db.at('ada').append(`${stage}, on one shard`);
     await db.at('ada', 'bob').append(`${stage}, on both shards`);
   });
-  await finish('shards', await db.at('ada', 'bob').read(), [db, ...members]);
+  await finish('shards', await db.at('ada', 'bob').read(), [db, ...members], maxFormatLevel);
 }
 
 async function writeQuorum(): Promise<void> {
@@ -102,22 +111,29 @@ async function writeQuorum(): Promise<void> {
   await finish('quorum', await contentsOf(n1), stores);
 }
 
-async function writePbft(): Promise<void> {
+async function writePbft(maxFormatVersion?: number): Promise<void> {
   const dirOf = (name: string) => join(folder, NAMES.pbft, name);
   // Few slots between checkpoints give each member a checkpoint, and keep the logs small.
   const cluster = { ...initPbft(NAMES.pbft), checkpointSlots: 8 };
   writeFileSync(dirOf('cluster.json'), JSON.stringify(cluster));
   async function start(id: string) {
     await optionsOf(NAMES.pbft, `${id}/log`); // It creates a log with small segments.
-    return api.replicateOnPbft({ ...pbftMemberOf(cluster), dir: dirOf(id) });
+    return api.replicateOnPbft({ ...pbftMemberOf(cluster), dir: dirOf(id), maxFormatVersion });
   }
   const members = await Promise.all(FOUR.map(start));
+  await until(() =>
+    members.every(({ formatVersion }) => formatVersion === (maxFormatVersion ?? RELEASED_PBFT_VERSION)),
+  );
 
   const client = await api.connectToPbft<typeof PBFT_LIST>({ cluster, dir: dirOf('alice'), timeoutMs: 60_000 });
   for (let i = 0; i < 12; i++) await client.call.add(`first ${i}`);
+  if (maxFormatVersion === undefined) {
+    await writeFile(join(folder, 'pbft.backup'), (await members[0]!.node.backup()).bytes);
+    await record('pbft.backup', await client.query.list());
+  }
   await members[3]!.close();
   for (let i = 0; i < 2; i++) await client.call.add(`missed ${i}`);
-  await finish('pbft', await client.query.list(), [client, ...members]);
+  await finish('pbft', await client.query.list(), [client, ...members], maxFormatVersion);
 }
 
 /** Writes before n1's snapshot, after it, and after n3 has stopped. */
@@ -141,8 +157,8 @@ async function memberOptions(kind: Kind, id: string, directory = id) {
 }
 
 /** Copies the running cluster, as a crash would leave it, and stops it. */
-async function finish(kind: Kind, contents: unknown, running: readonly Pick<LogMember, 'close'>[]) {
-  const sample = `cluster-${kind}`;
+async function finish(kind: Kind, contents: unknown, running: readonly Pick<LogMember, 'close'>[], heldAt?: number) {
+  const sample = `cluster-${kind}${heldAt === undefined ? '' : `-${kind === 'pbft' ? 'version' : 'level'}-${heldAt}`}`;
   await sleep(500); // The followers store the last entries.
   copySample(NAMES[kind], sample);
   await record(`${sample}/contents`, contents);

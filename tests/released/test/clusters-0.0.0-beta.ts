@@ -8,11 +8,6 @@ export const text = (value: Uint8Array): string => new TextDecoder().decode(valu
 /** Long enough that no call times out on a slow machine. */
 export const NO_TIMEOUT_MS = 600_000;
 
-/** The highest format level of the current code. */
-export const FORMAT_LEVEL = 7;
-/** The highest level of the latest release. It is also the floor, to which a cluster rises while a member is down. */
-export const RELEASED_LEVEL = 6;
-
 export const THREE: readonly string[] = ['n1', 'n2', 'n3'];
 export const FOUR: readonly string[] = [...THREE, 'n4'];
 const membersOf = (ids: readonly string[]): { id: string }[] => ids.map((id) => ({ id }));

@@ -60,7 +60,7 @@ export interface Ledger {
 const depositIn = (version: number) =>
   function deposit(this: CommandContext, ledger: Ledger, cents: number): number {
     ledger.deposits.push({ version, cents, index: this.index, now: this.now, random: this.random() });
-    if (cents < 0) throw new RangeError('a deposit must not be negative'); // The line above stays.
+    if (cents < 0) throw new RangeError('a deposit must not be negative'); // Below level 7, the line above stays.
     ledger.balance += version * cents;
     return this.index;
   };

@@ -3,7 +3,7 @@
 import { type KvMember, openKv, type Run, restoreKv } from '@dsys/kv';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { describe, expect, test } from 'vitest';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.js';
 import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService, toJson } from './clusters-0.1.0.js';
 import {
   IDLE_SECONDS,
@@ -17,6 +17,7 @@ import {
   SHARDS,
   TTL_SECONDS,
 } from './clusters-0.4.0.js';
+import { FORMAT_LEVEL } from './levels.js';
 import { useReleasedData } from './released-data.js';
 import { answersOf, SKETCHES } from './sketches-0.4.0.js';
 

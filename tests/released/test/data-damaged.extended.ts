@@ -2,10 +2,11 @@
 
 import { replayData } from '@dsys/raft/service';
 import { describe, expect, test } from 'vitest';
-import { FOUR, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS, type Protocol, REPLICATE, valueOfEveryType } from './clusters-0.1.0.js';
 import { LIST, upTo } from './clusters-0.8.0.js';
 import { keeperWith, LINKED_LIST, type Link, PLAN, SHOP, signUpsWith } from './damaged-clusters.js';
+import { MIN_FORMAT_LEVEL } from './levels.js';
 import { type ReleasedData, useReleasedData } from './released-data.js';
 import { NAMES } from './standard-clusters.js';
 
@@ -121,7 +122,7 @@ describe.each(PROTOCOLS)('0.5.0 on %s', (protocol) => {
     const [n1] = await Promise.all([start('n1'), start('n2')]);
     await expect(n1.call.sell('allocation failed')).rejects.toMatchObject({ name: 'CommandFailed' });
     expect(await n1.call.keepTwice('tea')).toBe(4);
-    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
+    expect(n1.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
 
     const n3 = await start('n3');
     const stored = [PLAN, valueOfEveryType()];

@@ -1,14 +1,13 @@
 /** Clusters that `maxFormatLevel` held at an old format level in release 0.11.10 rise once a majority runs. */
 
 import { describe, expect, test } from 'vitest';
-import { apis, type Version } from './apis.js';
 import { testClusters } from './cluster-tests.js';
-import { RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
-import { ledgerWith, PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.js';
+import { THREE, until } from './clusters-0.0.0-beta.js';
+import { PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.js';
 import { LEDGER_2 } from './clusters-0.4.0.js';
+import { MIN_FORMAT_LEVEL } from './levels.js';
 import { useReleasedData } from './released-data.js';
 import { NAMES } from './standard-clusters.js';
-import { replicateOf } from './upgrade-tests.js';
 
 const data = useReleasedData('0.11.10');
 const { closedLater, optionsOf, recorded, unpackCluster } = data;
@@ -28,7 +27,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     const [n2, n3] = await Promise.all([start('n2', 'manual'), start('n3', 'manual')]);
     for (const member of [n2, n3]) expect(await member.read(toJson), member.id).toEqual(migrated);
     await n3.call.deposit(1);
-    expect(n3.status().formatLevel.active).toBe(RELEASED_LEVEL);
+    expect(n3.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
 
     const n1 = await start('n1', 'manual');
     expect(await n1.query.balance()).toBe(migrated.balance + 2);
@@ -43,35 +42,10 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     const [n1, n2] = await Promise.all([start('n1', 'automatic'), start('n2', 'automatic')]);
     expect(await n2.query.balance()).toBe(before.balance);
     await n1.call.deposit(1);
-    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
+    expect(n1.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
 
     const members = [n1, n2, await start('n3', 'automatic')];
     await until(() => members.every((member) => member.status().release!.active.stateVersion === 2));
     for (const member of members) expect(await member.query.balance(), member.id).toBe(10 * (before.balance + 1));
   });
 });
-
-test.each(PROTOCOLS)(
-  'the latest release follows a rise from level 1 on %s, and takes the cluster back',
-  async (protocol) => {
-    const sample = `cluster-${protocol}-level-1`;
-    const { balance } = await recorded<{ balance: number }>(`${sample}/contents`);
-    await unpackCluster(sample);
-    const start = (id: string, version: Version) =>
-      replicateOf(
-        apis[version],
-        protocol,
-      )({ ...ledgerWith(1), ...optionsOf(NAMES[protocol], id, THREE) }).then(closedLater);
-
-    const upgraded = await Promise.all([start('n2', 'current'), start('n3', 'current')]);
-    await upgraded[0].call.deposit(1);
-    const n1 = await start('n1', 'released');
-    expect(await n1.query.balance()).toBe(balance + 1);
-    expect(n1.status().formatLevel.active).toBe(RELEASED_LEVEL);
-
-    await Promise.all(upgraded.map((member) => member.close()));
-    const n2 = await start('n2', 'released');
-    await n2.call.deposit(1);
-    expect(await n2.query.balance()).toBe(balance + 2);
-  },
-);

@@ -14,11 +14,16 @@ export type Release =
   | '0.9.0'
   | '0.10.0'
   | '0.11.0'
-  | '0.11.10';
+  | '0.11.10'
+  | '0.12.0';
 
 /** The only release whose code is frozen too. */
-export const LATEST: Release = '0.11.10';
-export const LATEST_COMMIT = '771bd2991';
+export const LATEST: Release = '0.12.0';
+export const LATEST_COMMIT = 'bb70c458a';
+
+/** The highest format level of the latest release, and its highest format version of PBFT. */
+export const RELEASED_LEVEL = 7;
+export const RELEASED_PBFT_VERSION = 5;
 
 const VECTORS = join(import.meta.dirname, 'vectors');
 

@@ -7,8 +7,9 @@ import { newScratch } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
+import { RELEASED_LEVEL } from './releases.js';
 
 /** What a member runs. */
 interface Deployment {

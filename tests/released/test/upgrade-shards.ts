@@ -4,8 +4,10 @@ import { existsSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, VERSIONS } from './apis.js';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS, RELEASED_LEVEL } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 import { LISTS } from './clusters-0.4.0.js';
+import { FORMAT_LEVEL } from './levels.js';
+import { RELEASED_LEVEL } from './releases.js';
 import { createLog, levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */

@@ -5,8 +5,11 @@ import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { type Api, apis, VERSIONS, type Version } from './apis.js';
-import { FORMAT_LEVEL, NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.js';
+import { Tally } from './clusters-0.12.0.js';
+import { FORMAT_LEVEL } from './levels.js';
+import { RELEASED_LEVEL } from './releases.js';
 import { levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
 
 type Replicate = Api['replicateOnRaft'];
@@ -59,6 +62,9 @@ interface List {
   versions: string;
   /** The calls of `fail` that have kept their change. */
   failures: number;
+  /** The changes of `dependOnLevel` that its format level has kept. */
+  readonly kept: { byOriginal: number; byHeir: number };
+  readonly tally: Tally;
   /** Makes the checksums depend on the encoding of every type. */
   readonly typed: unknown;
 }
@@ -66,16 +72,31 @@ const addIn = (version: number) => (list: List, item: string) => {
   list.versions += version;
   return list.items.push(item);
 };
-const applicationWith = (first: number, ...later: number[]) => ({
-  state: { items: [], versions: '', failures: 0, typed: valueOfEveryType() } as List,
+const applicationWith = ({ original }: Api, first: number, ...later: number[]) => ({
+  types: { tally: Tally },
+  state: {
+    items: [],
+    versions: '',
+    failures: 0,
+    kept: { byOriginal: 0, byHeir: 0 },
+    tally: new Tally(),
+    typed: valueOfEveryType(),
+  } as List,
   commands: {
     add: [addIn(first), ...later.map(addIn)] as unknown as readonly [ReturnType<typeof addIn>],
     fail(list: List): void {
       list.failures++;
       throw new Error('on purpose');
     },
+    /** Members diverge if they switch to the rules of a new level at different entries. */
+    dependOnLevel(list: List, isFailing: boolean): void {
+      original(list).kept.byOriginal++;
+      Object.create(list.kept).byHeir++;
+      list.tally.count++;
+      if (isFailing) throw new Error('on purpose');
+    },
   },
-  queries: { list: (list: List) => list },
+  queries: { list: (list: List) => ({ ...list, tally: list.tally.count }) },
   checkIntervalMs: 200,
 });
 
@@ -95,7 +116,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
         protocol,
       )({
         ...levelOptionOf(deployment),
-        ...(deployment.hasNewCommand ? applicationWith(1, 2) : applicationWith(1)),
+        ...applicationWith(apis[deployment.version], 1, ...(deployment.hasNewCommand ? [2] : [])),
         ...options,
         clientSecret,
         nodeOptions: NO_RETAINED_LOG,
@@ -108,12 +129,16 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
     workers: (member) => [inPairs(member.call.add)],
   });
   const options = { name: 'upgrade', members: cluster.addresses, secret: clientSecret, timeoutMs: NO_TIMEOUT_MS };
-  const readers = new Map<string, () => Promise<List>>();
+  const readers = new Map<string, () => Promise<Omit<List, 'tally'>>>();
   for (const version of VERSIONS) {
     const client = await apis[version].connect<ReturnType<typeof applicationWith>>(options);
     onTestFinished(() => client.close());
     cluster.addWorker(`${version} client`, inPairs(client.call.add));
     cluster.addWorker(`${version} client`, () => expect(client.call.fail()).rejects.toThrow('on purpose'));
+    cluster.addWorker(`${version} client`, async () => {
+      await client.call.dependOnLevel(false);
+      await expect(client.call.dependOnLevel(true)).rejects.toThrow('on purpose');
+    });
     readers.set(`${version} client`, client.query.list);
   }
 
@@ -132,9 +157,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
   await expectLists();
   const list = await n1.query.list();
   expect(list.versions).toMatch(/^1+2+$/);
-  expect(list.failures).toBeGreaterThan(0);
-  // The level has risen, so this call must leave the list as it is.
-  await expect(n1.call.fail()).rejects.toThrow('on purpose');
+  expect(list.failures).toBe(0);
   await n1.checkState();
   for (const member of cluster.members.values()) {
     expect(await member.query.list()).toEqual(list);
@@ -146,18 +169,17 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
 export async function checkDivergence(protocol: Protocol): Promise<void> {
   const [addresses, folder] = [await freeAddresses(), newFolder('released-divergence-')];
   const diverged = new Set<string>();
-  const start = async (id: string, version: Version, application = applicationWith(1)) => {
+  const start = async (id: string, version: Version, commandVersion = 1) => {
     const own = { name: 'divergence', id, dir: `${folder}/${id}`, members: addresses, log: () => undefined };
-    const member = await replicateOf(apis[version], protocol)({ ...application, ...own, timeoutMs: NO_TIMEOUT_MS });
+    const member = await replicateOf(
+      apis[version],
+      protocol,
+    )({ ...applicationWith(apis[version], commandVersion), ...own, timeoutMs: NO_TIMEOUT_MS });
     onTestFinished(() => member.close());
     member.on('diverged', () => diverged.add(id));
     return member;
   };
-  const [n1] = await Promise.all([
-    start('n1', 'released'),
-    start('n2', 'released'),
-    start('n3', 'current', applicationWith(9)),
-  ]);
+  const [n1] = await Promise.all([start('n1', 'released'), start('n2', 'released'), start('n3', 'current', 9)]);
   await n1.call.add('item');
   await until(() => diverged.size === THREE.length);
   expect([...diverged].sort()).toEqual(THREE);
@@ -182,7 +204,7 @@ export async function checkDivergedUpgrade(protocol: Protocol, donor: string): P
     return member;
   };
   const members = await Promise.all(THREE.map((id) => start(id, 'released')));
-  await until(() => members.every((member) => member.status().formatLevel.active === 6));
+  await until(() => members.every((member) => member.status().formatLevel.active === RELEASED_LEVEL));
   await members[0].call.sign();
   await until(() => members.every((member) => JSON.stringify(member.health().warnings).includes('diverged')));
 

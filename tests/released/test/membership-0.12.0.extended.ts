@@ -7,8 +7,9 @@ import { newScratch } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, RELEASED_LEVEL, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
 import type { Protocol } from './clusters-0.1.0.js';
+import { RELEASED_LEVEL } from './releases.js';
 import { createLog, Writes } from './rolling-upgrade.js';
 import { replicateOf } from './upgrade-tests.js';
 

@@ -16,7 +16,7 @@ beforeAll(() => {
 });
 
 test('the archive has the programs of all pages', () => {
-  expect(PAGES).toHaveLength(315);
+  expect(PAGES).toHaveLength(318);
 });
 
 test.each(GROUPS.map((files) => ({ files, first: files[0], last: files.at(-1) })))(

@@ -4,8 +4,9 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
 import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, RELEASED_LEVEL, THREE, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { FIRST_LARGE_SLOT, LIST, restoreAt, upTo } from './clusters-0.8.0.js';
+import { RELEASED_LEVEL } from './releases.js';
 
 /** A Multi-Paxos service on memory disks. */
 function clusterOn(disks: Map<string, MemoryDisk>, name = 'old') {

@@ -23,7 +23,7 @@ test('the list has entry points, members, strings and flags, and no deprecated n
       'dsys raft status --url',
     ]),
   );
-  expect(promised).not.toContain('@dsys/pbft/driver typeof answerClients');
+  expect(promised).not.toContain('@dsys/quorum typeof seenAfter');
 });
 
 test('every documented name still exists, unless it is removed on purpose', () => {

@@ -5,7 +5,8 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis } from './apis.js';
-import { NO_TIMEOUT_MS, RELEASED_LEVEL, until } from './clusters-0.0.0-beta.js';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
+import { RELEASED_LEVEL } from './releases.js';
 import { createLog } from './rolling-upgrade.js';
 
 const COUNTER = { state: { count: 0 }, commands: { add: (state) => ++state.count } };

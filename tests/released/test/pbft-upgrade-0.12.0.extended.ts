@@ -11,12 +11,14 @@ import { apis } from './apis.js';
 import { extractCluster, frozenFile } from './archive.js';
 import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
+import { PBFT_VERSION } from './levels.js';
+import { RELEASED_PBFT_VERSION } from './releases.js';
 import { createLog, RollingUpgrade, restartEach, Writes } from './rolling-upgrade.js';
 
 /** Few slots, so that members of both versions must agree on many checkpoints. */
 const CHECKPOINT_SLOTS = 8;
 
-const FORMAT_VERSIONS = { released: 4, current: 5 };
+const FORMAT_VERSIONS = { released: RELEASED_PBFT_VERSION, current: PBFT_VERSION };
 
 const PLAN = [
   // When the primary stops, the next member takes over. n1 restarts after n2, so each version leads the other.

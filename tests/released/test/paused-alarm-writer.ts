@@ -1,0 +1,29 @@
+/** Writes a cluster whose alarm is due but paused, and its backup. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { THREE } from './clusters-0.0.0-beta.js';
+import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.js';
+import { HOLDS } from './clusters-0.12.0.js';
+import { folder, optionsOf, removeSample } from './data-writer.js';
+import { NAMES } from './standard-clusters.js';
+import { closeAll, copyLogAndSnapshot } from './writer-steps.js';
+
+export async function writePausedAlarm(protocol: Protocol): Promise<void> {
+  const [name, sample] = [NAMES[protocol], `${protocol}-paused-alarm`];
+  const common = { members: addressesOf(name, THREE), timeoutMs: 60_000 };
+  const start = async (id: string) => REPLICATE[protocol]({ ...HOLDS, ...(await optionsOf(name, id)), ...common });
+  const members = await Promise.all(THREE.map(start));
+  const n1 = members[0]!;
+
+  // A new cluster's first call waits for level 7, which the pause needs.
+  await n1.call.expire();
+  await n1.pauseAlarm();
+  await n1.call.hold('A1');
+  for (const member of members) await member.query.seats();
+  await copyLogAndSnapshot(members, name, sample);
+
+  const backup = await n1.node.backup();
+  await writeFile(join(folder, `${sample}.backup`), backup.bytes);
+  await closeAll(members);
+  removeSample(name);
+}
