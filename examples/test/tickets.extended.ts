@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
+import { ManualClock } from '@dsys/core/driver';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { connect } from '@dsys/raft/service';
+import { connect, defineService } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { sendConfirmations } from '../services/tickets/outbox.js';
@@ -27,20 +28,113 @@ test('tickets: a hold expires under a new leader, and a repeated purchase is con
   ]);
 });
 
-test('tickets: confirmations that always fail block no others', async () => {
+function spyOnErrors() {
   const errors = vi.spyOn(console, 'error').mockReturnValue();
   onTestFinished(() => errors.mockRestore());
+  return errors;
+}
+
+/** Starts one member with this many confirmations in its outbox. */
+async function withOrders(count: number) {
   const cluster = await testCluster({ ...tickets, members: ['n1'] });
   onTestFinished(() => cluster.close());
   const db = cluster.member('n1');
-  const seats = Array.from({ length: 150 }, (_, i) => `${i}`);
+  const seats = Array.from({ length: count }, (_, i) => `${i}`);
   await Promise.all(seats.map((seat) => db.call.hold(seat, 'ada').then(() => db.call.buy(seat, seat, 'ada'))));
+  return db;
+}
 
+test('tickets: confirmations that always fail block no others', async () => {
+  const errors = spyOnErrors();
+  const db = await withOrders(150);
   sendConfirmations(db, async ({ seat }) => {
     if (Number(seat) < 120) throw new Error('no such mailbox');
   });
   await until(() => db.read(({ outbox }) => outbox.size === 120));
   expect(errors).toHaveBeenCalledWith(expect.stringContaining('no such mailbox'));
+});
+
+test('tickets: a batch with failures is logged, and followed by a pause in proportion to them', async () => {
+  const errors = spyOnErrors();
+  const db = await withOrders(101);
+  const sentAtMs: number[] = [];
+  sendConfirmations(db, async () => {
+    const number = sentAtMs.push(performance.now());
+    if (number > 50 && number <= 100) throw new Error('status 429');
+  });
+  await until(() => db.read(({ outbox }) => outbox.size === 0));
+
+  expect(errors.mock.calls).toEqual([['Confirmations are delayed: 50 of 100 have failed: Error: status 429']]);
+  expect(sentAtMs).toHaveLength(151);
+  expect(sentAtMs[100] - sentAtMs[99]).toBeGreaterThan(490);
+});
+
+/** Answers 429 beyond 100 requests per second. */
+async function startLimitedReceiver() {
+  const receiver = { url: '', requests: 0, received: new Set<string>() };
+  let credit = 0;
+  let lastMs = performance.now();
+  const server = createServer((request, response) => {
+    const nowMs = performance.now();
+    credit = Math.min(100, credit + (nowMs - lastMs) / 10);
+    lastMs = nowMs;
+    receiver.requests++;
+    if (credit < 1) return void response.writeHead(429).end();
+
+    credit--;
+    receiver.received.add(`${request.headers['idempotency-key']}`);
+    response.writeHead(204).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  receiver.url = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
+  return receiver;
+}
+
+test('tickets: 100,000 holds expire after a migration, while the receiver limits its rate', async () => {
+  const errors = spyOnErrors();
+  const receiver = await startLimitedReceiver();
+  const clock = new ManualClock(Date.now());
+  const cluster = await testCluster({ ...tickets, clock });
+  onTestFinished(() => cluster.close());
+  const { call } = await cluster.connect();
+
+  // Half of the holds end at the same time, and the others in a random order.
+  const forMs = (number: number) => (number % 2 === 0 ? 600_000 : 300_000 + ((number * 7_919) % 20_000));
+  for (let next = 0; next < 100_000; next += 1_000) {
+    await Promise.all(Array.from({ length: 1_000 }, (_, i) => call.hold(`${next + i}`, 'ada', forMs(next + i))));
+  }
+  const purchases = await Promise.all(Array.from({ length: 600 }, (_, i) => call.buy(`${i}`, `${i}`, 'ada')));
+
+  const withRefunds = defineService({
+    ...tickets,
+    stateVersion: 2,
+    previous: tickets,
+    migrate: (state) => ({ ...state, refunds: new Set<number>() }),
+    state: { ...tickets.state, refunds: new Set<number>() },
+  });
+  for (const id of IDS) {
+    sendConfirmations(await cluster.restart(id, withRefunds), async (order, signal) => {
+      const headers = { 'idempotency-key': `${order.id}` };
+      const response = await fetch(receiver.url, { method: 'POST', headers, signal });
+      if (!response.ok) throw new Error(`status ${response.status}`);
+    });
+  }
+
+  const db = cluster.member('n1');
+  const holds = () => db.read((state) => state.holds.size);
+  const advanceUntil = (condition: () => boolean | Promise<boolean>) =>
+    until(() => clock.advanceAsync(100).then(condition));
+  await advanceUntil(() => db.status().release?.active.stateVersion === 2);
+  await advanceUntil(() => db.read(({ outbox }) => outbox.size === 0));
+  expect(await holds()).toBe(99_400);
+  expect(receiver.received).toEqual(new Set(purchases.map(({ order }) => `${order.id}`)));
+  expect(receiver.requests).toBeLessThan(3 * purchases.length);
+  expect(errors).toHaveBeenCalledWith(expect.stringContaining('status 429'));
+
+  await clock.advanceAsync(600_000);
+  expect(await holds()).toBe(0);
+  expect(IDS.flatMap((id) => cluster.member(id).health().warnings)).toEqual([]);
 });
 
 /** It fails every seventh request, half of them after it has stored the order. */

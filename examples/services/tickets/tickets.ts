@@ -17,6 +17,18 @@ const MAX_HOLD_MS = 600_000;
 /** The most holds or confirmations that one call handles, so that other calls never wait long. */
 const BATCH = 100;
 
+/** Counts the deadlines at or before a time by binary search, so that a call reads few of them. */
+function countUpTo(deadlines: readonly { until: number }[], time: number): number {
+  let low = 0;
+  let high = deadlines.length;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (deadlines[middle]!.until <= time) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 export const tickets = defineService({
   state: {
     holds: new Map<string, Hold>(),
@@ -45,7 +57,7 @@ export const tickets = defineService({
 
       const until = this.now + forMs;
       holds.set(seat, { buyer, until });
-      deadlines.splice(deadlines.findLastIndex((each) => each.until <= until) + 1, 0, { seat, until });
+      deadlines.splice(countUpTo(deadlines, until), 0, { seat, until });
       return { ok: true, until } as const;
     },
 
@@ -69,8 +81,7 @@ export const tickets = defineService({
     },
 
     expire({ holds, deadlines }) {
-      const due = deadlines.slice(0, BATCH).filter(({ until }) => until <= this.now);
-      deadlines.splice(0, due.length);
+      const due = deadlines.splice(0, Math.min(countUpTo(deadlines, this.now), BATCH));
       for (const { seat, until } of due) {
         if (holds.get(seat)?.until === until) holds.delete(seat);
       }
