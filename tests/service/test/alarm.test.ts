@@ -117,6 +117,20 @@ describe('the time of an alarm', () => {
     expect(stateOf(s).runs).toEqual([expect.toSatisfy((now: number) => now >= until)]);
   });
 
+  test.each([null, Number.POSITIVE_INFINITY])(
+    'can be %s while nothing is pending, which delays no later time',
+    async (idle) => {
+      const s = await single(withAt((state) => state.holds[0]?.until ?? idle));
+      await s.advance(14_000);
+      const until = await hold(s, 500);
+      await s.advance(700);
+      expect([stateOf(s).runs, s.logs.filter((line) => line.includes('alarm'))]).toEqual([
+        [expect.toSatisfy((now: number) => now >= until)],
+        [],
+      ]);
+    },
+  );
+
   test('follows a step of the wall clock', async () => {
     const s = await single();
     await hold(s, 3_600_000);
@@ -223,6 +237,120 @@ describe('the cost of an alarm', () => {
   });
 });
 
+describe('a job that sets its next time only after its last batch', () => {
+  /** `counter` holds the number of remaining batches. */
+  const job = (counter: unknown, read: (counter) => number, write: (counter, value: number) => void) => ({
+    checkIntervalMs: 0,
+    state: { counter, nextRunAt: null },
+    commands: {
+      plan(state, batches: number) {
+        write(state.counter, batches);
+        state.nextRunAt = this.now;
+      },
+      work(state) {
+        write(state.counter, read(state.counter) - 1);
+        if (read(state.counter) === 0) state.nextRunAt = null;
+      },
+    },
+    alarm: { command: 'work', at: (state) => state.nextRunAt },
+  });
+  const inRecord = job(
+    { n: 0 },
+    (record) => record.n,
+    (record, n) => void (record.n = n),
+  );
+  const plan = (s: Scenario, batches: number) => s.run(s.member('n1').call.plan(batches));
+
+  class Tally {
+    n = 0;
+  }
+  const tally = {
+    is: (value: object) => value instanceof Tally,
+    toBytes: ({ n }: Tally) => Uint8Array.of(n),
+    fromBytes: ([n]: Uint8Array) => Object.assign(new Tally(), { n }),
+  };
+
+  test.each([
+    ['a record', inRecord],
+    [
+      'a Date',
+      job(
+        new Date(0),
+        (date) => date.getTime(),
+        (date, n) => void date.setTime(n),
+      ),
+    ],
+    [
+      'bytes',
+      job(
+        new Uint8Array(1),
+        (bytes) => bytes[0],
+        (bytes, n) => void (bytes[0] = n),
+      ),
+    ],
+    [
+      'an instance',
+      {
+        ...job(
+          new Tally(),
+          ({ n }) => n,
+          (each, n) => void (each.n = n),
+        ),
+        types: { tally },
+      },
+    ],
+  ])('runs without a pause if it keeps its position in %s', async (_, definition) => {
+    for (const maxFormatLevel of [7, undefined]) {
+      const s = await single({ ...definition, maxFormatLevel });
+      await plan(s, 20);
+      await s.advance(120);
+      expect([stateOf(s).nextRunAt, warningsOf(s)]).toEqual([null, []]);
+    }
+  });
+
+  test('backs off after 2,000 calls, reports a backlog, and recovers when its time changes', {
+    tags: 'extended',
+  }, async () => {
+    const s = await single(inRecord);
+    await plan(s, 2_010);
+    await s.advance(120);
+    expect([stateOf(s).counter.n, warningsOf(s)]).toEqual([10, warning('alarm-backlog', 'Let each call do more work')]);
+
+    await s.advance(30_000);
+    expect(stateOf(s).counter.n).toBe(3);
+    expect(s.logs.filter((line) => line.includes('alarm-backlog'))).toHaveLength(1);
+
+    await plan(s, 2_000);
+    await s.advance(10_200);
+    expect([stateOf(s).nextRunAt, warningsOf(s)]).toEqual([null, []]);
+  });
+
+  test('gets 2,000 calls again for the same time, once it has caught up', { tags: 'extended' }, async () => {
+    const s = await single({ ...inRecord, alarm: { command: 'work', at: (state) => state.nextRunAt && 0 } });
+    for (let i = 0; i < 2; i++) {
+      await plan(s, 1_100);
+      await s.advance(120);
+      expect([stateOf(s).nextRunAt, warningsOf(s)]).toEqual([null, []]);
+    }
+  });
+
+  test('backs off if it only reads a Date and bytes, while other commands write', async () => {
+    const s = await single({
+      checkIntervalMs: 0,
+      state: { due: new Date(0), bytes: new Uint8Array(1), writes: 0 },
+      commands: { work: (state) => state.due.getTime() + state.bytes[0], write: (state) => state.writes++ },
+      alarm: { command: 'work', at: (state) => state.due },
+    });
+    const before = lastIndexOf(s);
+    for (let i = 0; i < 20; i++) {
+      await s.run(s.member('n1').call.write());
+      await s.advance(50);
+    }
+    expect(warningsOf(s)).toEqual(warning('alarm-failing', '"work" has written nothing'));
+    expect(lastIndexOf(s) - before).toBeLessThan(30);
+  });
+});
+
 describe('an alarm that fails', () => {
   const ifBroken = (broken: (state) => unknown, working: (state) => unknown) =>
     function (this: unknown, state) {
@@ -237,14 +365,14 @@ describe('an alarm that fails', () => {
     ['at throws', withAt(ifBroken(fail, holds.alarm.at)), 'alarm.at has thrown: no such seat'],
     ['the command throws', withExpire(ifBroken(fail, holds.commands.expire)), 'no such seat'],
     [
-      'the command only counts its runs',
-      withExpire(ifBroken((state) => state.runs.push(0), holds.commands.expire)),
-      '"expire" changes nothing that alarm.at reads',
+      'the command writes nothing',
+      withExpire(ifBroken(() => 0, holds.commands.expire)),
+      '"expire" has written nothing',
     ],
-    ...[null, '2030-01-01', Number.NaN, Number.POSITIVE_INFINITY, 1n, new Date(Number.NaN)].map((time) => [
+    ...['2030-01-01', Number.NaN, Number.NEGATIVE_INFINITY, 1n, new Date(Number.NaN)].map((time) => [
       `at returns ${time}`,
       returning(time),
-      'alarm.at must be a finite number of milliseconds, a valid Date, or undefined',
+      'alarm.at must be a number of milliseconds or a valid Date',
     ]),
   ])('backs off and warns once if %s, and recovers', async (_, options, detail) => {
     const s = await single({ ...options, checkIntervalMs: 0 });
@@ -269,6 +397,37 @@ describe('an alarm that fails', () => {
     await s.run(s.member(first).node.transferLeadership(next));
     await s.advance(500);
     expect([warningsOf(s, first), warningsOf(s, next)]).toEqual([[], warning('alarm-failing', 'no such seat')]);
+  });
+});
+
+describe('a release that omits the alarm of its previous', () => {
+  const after = (previous, more = {}) =>
+    defineService({
+      stateVersion: (previous.stateVersion ?? 1) + 1,
+      previous,
+      migrate: (state) => state,
+      state: holds.state,
+      commands: holds.commands,
+      ...more,
+    });
+  const REFUSAL = 'alarm must be listed, because previous has an alarm';
+
+  test.each(PROTOCOLS)('is refused by a test cluster of %s, also in a restart', async (_, testCluster) => {
+    await expect(testCluster(after(holds))).rejects.toThrow(REFUSAL);
+
+    await using cluster = await testCluster({ ...holds, members: ['n1'] });
+    await expect(cluster.restart('n1', after(holds))).rejects.toThrow(REFUSAL);
+    await cluster.restart('n1', after(holds, { alarm: undefined }));
+  });
+
+  test('starts if a later release follows it', async () => {
+    const s = await single(after(after(holds), { alarm: holds.alarm }));
+    await hold(s, 0);
+    await s.advance(200);
+    expect(stateOf(s).holds).toEqual([]);
+
+    const [[, testCluster]] = PROTOCOLS;
+    await (await testCluster({ ...after(after(holds)), members: ['n1'] })).close();
   });
 });
 

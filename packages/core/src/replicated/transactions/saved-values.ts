@@ -9,6 +9,7 @@ import { type Loss, lossIn } from '../../values/losses.js';
 export interface Watched {
   readonly stored: object;
   loss(): Loss | null;
+  hasChanged?(): boolean;
   /** Undoes the changes, and returns whether there were any. */
   restore?(): boolean;
 }
@@ -26,9 +27,13 @@ export class SavedDate implements Watched {
     return lossIn(this.stored, 'Date');
   }
 
+  hasChanged(): boolean {
+    return !Object.is(this.stored.getTime(), this.time) || this.loss() !== null;
+  }
+
   restore(): boolean {
     const { stored, time } = this;
-    if (Object.is(stored.getTime(), time) && this.loss() === null) return false;
+    if (!this.hasChanged()) return false;
 
     stored.setTime(time);
     for (const key of Object.keys(stored)) Reflect.deleteProperty(stored, key);
@@ -49,8 +54,12 @@ export class SavedBytes implements Watched {
     return null;
   }
 
+  hasChanged(): boolean {
+    return !areEqualBytes(this.stored, this.bytes);
+  }
+
   restore(): boolean {
-    if (areEqualBytes(this.stored, this.bytes)) return false;
+    if (!this.hasChanged()) return false;
     this.stored.set(this.bytes);
     return true;
   }

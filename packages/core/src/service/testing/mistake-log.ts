@@ -2,11 +2,18 @@ import type { Log } from '../../driver/telemetry/hooks.js';
 import { logOf } from '../../driver/telemetry/logger.js';
 import { FIELD_MISSING } from '../../replicated/releases/new-fields.js';
 import { RETURNED_STATE } from '../../replicated/returned-state.js';
-import { ALARM_FAILING } from '../alarm/alarm.js';
+import { ALARM_BACKLOG, ALARM_FAILING } from '../alarm/alarm.js';
 import { LARGE_SCAN } from '../diagnostics/large-scans.js';
 import { PROGRAMMING_ERROR } from '../diagnostics/programming-errors.js';
 
-const MISTAKES: readonly unknown[] = [RETURNED_STATE, FIELD_MISSING, PROGRAMMING_ERROR, LARGE_SCAN, ALARM_FAILING];
+const MISTAKES: readonly unknown[] = [
+  RETURNED_STATE,
+  FIELD_MISSING,
+  PROGRAMMING_ERROR,
+  LARGE_SCAN,
+  ALARM_FAILING,
+  ALARM_BACKLOG,
+];
 
 /** Returns the default log of a test cluster. It prints each mistake in the application's code once, and nothing else. */
 export function mistakeLog(): Log {
