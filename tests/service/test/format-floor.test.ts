@@ -67,7 +67,6 @@ describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
 
 test('a member that is held back refuses clients, but announces the floor', async () => {
   const s = await clusterAtLevel('Raft', 5);
-  await s.restartHeld({}); // In its first start, a founder announces its highest level.
   await s.advance(5_000);
   expect(IDS.map((id) => s.starting[id]!.isReady || s.health(id).ready)).toEqual([false, false, false]);
   expect(await send(s, 'n1', { type: 'ping', clusterId: '' })).toMatchObject({ reason: 'unavailable' });
@@ -75,9 +74,8 @@ test('a member that is held back refuses clients, but announces the floor', asyn
 });
 
 test.each([
-  [6, 7, 'sets maxFormatLevel to 6'],
-  [1, 7, 'is starting, or sets maxFormatLevel to 1'],
-  [4, 4, 'runs a release that supports only level 4'],
+  [6, 7, 'is starting, or sets maxFormatLevel to 6'],
+  [6, 6, 'runs a release that supports only level 6'],
 ])('if peers announce %i of %i, every member names them and the remedy', async (announced, supported, reason) => {
   const s = await clusterAtLevel('Raft', 1);
   holdLevel(s, IDS, announced, supported);
@@ -111,7 +109,7 @@ test('a new cluster starts although one of its members never publishes its code'
   const s = await scenario('Raft', { isStarted: false });
   s.isolate('n3');
   s.startInBackground('n3');
-  expect(await s.run(Promise.all(['n1', 'n2'].map((id) => levelAtStart(s, id))))).toEqual([7, 7]);
+  expect(await s.run(Promise.all(['n1', 'n2'].map((id) => levelAtStart(s, id))))).toEqual([FORMAT_LEVEL, FORMAT_LEVEL]);
 });
 
 test.each([0, 1, MIN_FORMAT_LEVEL - 1])('maxFormatLevel: %i is rejected with the remedy', async (maxFormatLevel) => {

@@ -1,8 +1,8 @@
 /**
  * Requests and replies: `version │ kind │ fields`. Version 2 adds `level`, `describe`, `introduce` and `view`, and a
  * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, version 4 `limits`, version 5 `prefixes`,
- * version 6 `repair`, and version 7 `largeIncarnations`. A request has the lowest version that can express it, and its
- * reply has the same. A release refuses a later version with `bad-request`.
+ * version 6 `repair`, version 7 `largeIncarnations`, and version 8 `foundersLevel`. A request has the lowest version that
+ * can express it, and its reply has the same. A release refuses a later version with `bad-request`.
  */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
@@ -13,7 +13,7 @@ import type { InitialMember, StartupStatus } from './startup-rules.js';
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */
 export const MAX_PAYLOAD_BYTES: number = 16 * 2 ** 20;
-const VERSION = 7;
+const VERSION = 8;
 
 export const NAME: f.Plain<string> = f.string(MAX_ID_BYTES);
 export const ADDRESS: f.Plain<string> = f.string(1024);
@@ -79,6 +79,7 @@ export type RequestBody =
   | { readonly type: 'status' }
   | MembershipRequest
   | { readonly type: 'level' }
+  | { readonly type: 'foundersLevel' }
   | { readonly type: 'prefixes' }
   /** Asks whether a repair waits for the sender. */
   | { readonly type: 'repair'; readonly id: NodeId }
@@ -144,6 +145,18 @@ export interface LevelReply {
   readonly announced: number;
 }
 
+/** A node's part in settling the format level of a new cluster; see `founders-level.ts`. */
+export interface FoundersLevelReply {
+  readonly type: 'foundersLevel';
+  readonly diskId: string;
+  /** The node's `maxFormatLevel`. */
+  readonly maxLevel: number;
+  /** The cluster's random ID, or `''` before it is recorded. */
+  readonly clusterId: string;
+  /** The level that the node has recorded for that cluster, or 0. */
+  readonly recordedLevel: number;
+}
+
 /** The reply to `describe` and `introduce`, and to a call that was meant for another cluster and had no effect. */
 export interface ViewReply extends ClusterView {
   readonly type: 'view';
@@ -157,6 +170,7 @@ export type ServiceReply =
   | { readonly type: 'repair'; readonly isAwaited: boolean }
   | { readonly type: 'largeIncarnations'; readonly hasStarted: boolean }
   | LevelReply
+  | FoundersLevelReply
   | ViewReply
   | ({ readonly type: 'status'; readonly peers: readonly Peer[] } & StartupStatus)
   | {
@@ -219,6 +233,7 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
   prefixes: { kind: 70, since: 5, fields: TARGET },
   repair: { kind: 80, since: 6, fields: { ...TARGET, id: NAME } },
   largeIncarnations: { kind: 90, since: 7, fields: TARGET },
+  foundersLevel: { kind: 100, since: 8, fields: TARGET },
 });
 
 const REPLIES = f.kinds<ServiceReply>('reply', {
@@ -257,11 +272,17 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
   prefixes: { kind: 70, since: 5, fields: { added: f.list(ADDED_PREFIX, { maxCount: 64, minItemBytes: 3 }) } },
   repair: { kind: 80, since: 6, fields: { isAwaited: f.bool } },
   largeIncarnations: { kind: 90, since: 7, fields: { hasStarted: f.bool } },
+  foundersLevel: {
+    kind: 100,
+    since: 8,
+    fields: { diskId: RANDOM_ID, maxLevel: f.positive, clusterId: RANDOM_ID, recordedLevel: f.varint },
+  },
 });
 
 const inVersion = <T>(message: T, version: number): T => ({ ...message, version });
 
 function lowestVersionOf(request: ServiceRequest): number {
+  if (request.type === 'foundersLevel') return 8;
   if (request.type === 'largeIncarnations') return 7;
   if (request.type === 'repair') return 6;
   if (request.type === 'prefixes') return 5;

@@ -33,6 +33,7 @@ test.each<[string, RequestBody]>([
   ['04280473686f70026e31', { type: 'limits' }],
   ['05460473686f70026e31', { type: 'prefixes' }],
   ['075a0473686f70026e31', { type: 'largeIncarnations' }],
+  ['08640473686f70026e31', { type: 'foundersLevel' }],
 ])('the request %s is read and written unchanged', (hex, body) => {
   const request = { ...body, cluster: 'shop', to: 'n1' };
   expect(decodeRequest(bytesOf(hex))).toMatchObject(request);
@@ -51,6 +52,7 @@ test.each<[string, number, ServiceReply]>([
   ['0428808004', 4, { type: 'limits', maxBatchBytes: 65_536 }],
   ['05460102612f0373657403', 5, { type: 'prefixes', added: [{ prefix: 'a/', rule: 'set', n: 3 }] }],
   ['075a01', 7, { type: 'largeIncarnations', hasStarted: true }],
+  ['086401640902633108', 8, { type: 'foundersLevel', diskId: 'd', maxLevel: 9, clusterId: 'c1', recordedLevel: 8 }],
 ])('the reply %s of version %i is read and written unchanged', (hex, version, reply) => {
   expect(decodeReply(bytesOf(hex))).toMatchObject(reply);
   expect(encodeReply(reply, version)).toEqual(bytesOf(hex));

@@ -7,7 +7,7 @@
  * Unlike the levels of `level-negotiation.ts`, this one needs only a majority, because the cluster would otherwise be
  * unavailable while one member is down. Only a member that answers, and announces a lower level, holds it back.
  *
- * If all initial members of a new cluster allow a higher level, the leader skips the floor, so that they start at that level.
+ * A new cluster skips the floor if its founders have agreed on a higher level (see `founders-level.ts`).
  */
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
@@ -19,7 +19,6 @@ import type { WaitLog } from '../cluster/wait-log.js';
 import { deadlineIn, pause, withSignal } from '../deadline.js';
 import type { Settings } from '../options.js';
 import { configuredMembers, type ServiceNode } from '../protocol.js';
-import type { LevelNegotiation } from './level-negotiation.js';
 import type { LogAccess } from './log-access.js';
 
 /** The parts of a member that raising the level uses. */
@@ -34,7 +33,6 @@ export interface FloorContext extends Pick<LogAccess, 'registry' | 'trySystem'> 
   readonly silenceMs: number;
   readonly settings: Pick<Settings, 'log' | 'maxFormatLevel'>;
   readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
-  readonly levels: Pick<LevelNegotiation, 'attempt'>;
 }
 
 /** A member that holds the level back. */
@@ -46,14 +44,16 @@ const HELD_RETRY_MS = 500;
 export class FormatFloor {
   private readonly context: FloorContext;
   private readonly waits: Pick<WaitLog, 'waitingFor'>;
+  private readonly foundersLevel: number;
   /** The end of the grace period, which begins with the first attempt. */
   private graceEndMs: number | null = null;
   private nextHandoverAtMs = 0;
   private hasReportedHolders = false;
 
-  constructor(context: FloorContext, waits: Pick<WaitLog, 'waitingFor'>) {
+  constructor(context: FloorContext, waits: Pick<WaitLog, 'waitingFor'>, foundersLevel: number) {
     this.context = context;
     this.waits = waits;
+    this.foundersLevel = foundersLevel;
   }
 
   /** Whether the start waits for other members to allow the level. */
@@ -68,24 +68,21 @@ export class FormatFloor {
   /**
    * Makes one attempt to raise the level, and returns whether the cluster has reached it. Call it only once the member
    * has caught up, and the cluster has a state, because the entries that create one set the level too.
-   *
-   * @param isCreating - Whether this is the first start of an initial member.
    */
-  async reach(isCreating = false): Promise<boolean> {
+  async reach(): Promise<boolean> {
     if (this.isReached) return true;
 
-    // Normally the leader raises the level. A follower steps in later, because a leader of 0.11 waits for all members.
+    // Normally the leader raises the level. A follower steps in later, because a leader of 0.12.0 waits for all members.
     const { id, leader, clock, signal, silenceMs } = this.context;
     this.graceEndMs ??= clock.now() + silenceMs;
     const isInGrace = clock.now() < this.graceEndMs;
     if (isInGrace && (leader !== id || this.hasUnpublishedMembers())) return false;
 
     const answers = await this.askLevels();
-    if (isCreating && leader === id && this.allowHigherLevel(answers)) await this.context.levels.attempt();
     if (this.isReached) return true;
 
     const holders = holdersIn(answers);
-    if (holders.length === 0) return this.raise();
+    if (holders.length === 0) return this.raise(this.targetLevel(answers));
     if (isInGrace) return false;
 
     this.report(holders);
@@ -107,15 +104,23 @@ export class FormatFloor {
     return askAll(sender, mergePeers(id, configuredMembers(node)), { type: 'level' });
   }
 
-  private allowHigherLevel(answers: ReadonlyMap<NodeId, Answer>): boolean {
-    const levels = Array.from(answers.values(), (answer) => (answer.type === 'level' ? answer.announced : 0));
-    return Math.min(this.context.settings.maxFormatLevel, ...levels) > MIN_FORMAT_LEVEL;
+  /**
+   * The founders' level applies only to a log that nobody has raised. Since they stated their limits, a founder may have
+   * restarted with an older release, or this one with a lower limit.
+   */
+  private targetLevel(answers: ReadonlyMap<NodeId, Answer>): number {
+    const { registry, settings } = this.context;
+    if (registry().formatLevel > FIRST_FORMAT_LEVEL) return MIN_FORMAT_LEVEL;
+
+    const supported = [...answers.values()].flatMap((answer) => (answer.type === 'level' ? [answer.supported] : []));
+    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.foundersLevel, settings.maxFormatLevel, ...supported));
   }
 
-  private async raise(): Promise<boolean> {
+  private async raise(level: number): Promise<boolean> {
     const { id, registry, settings, trySystem } = this.context;
-    await trySystem({ type: 'raiseLevel', level: MIN_FORMAT_LEVEL, epoch: registry().epoch });
-    if (this.isReached) settings.log('info', 'raised the format level', { node: id, formatLevel: MIN_FORMAT_LEVEL });
+    await trySystem({ type: 'raiseLevel', level, epoch: registry().epoch });
+    const { formatLevel } = registry();
+    if (this.isReached) settings.log('info', 'raised the format level', { node: id, formatLevel });
     return this.isReached;
   }
 
@@ -151,9 +156,8 @@ const holdersIn = (answers: ReadonlyMap<NodeId, Answer>): Holder[] =>
     answer.type === 'level' && answer.announced < MIN_FORMAT_LEVEL ? [{ ...answer, id }] : [],
   );
 
-/** A member of 0.11 announces level 1 until it has started. */
+/** A member of 0.12.0 announces level 6 until it has started. */
 function reasonOf({ announced, supported }: LevelReply): string {
   if (supported < MIN_FORMAT_LEVEL) return `runs a release that supports only level ${supported}`;
-  if (announced === FIRST_FORMAT_LEVEL) return `is starting, or sets maxFormatLevel to ${announced}`;
-  return `sets maxFormatLevel to ${announced}`;
+  return `is starting, or sets maxFormatLevel to ${announced}`;
 }

@@ -2,7 +2,7 @@
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
 import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.js';
-import { type DiskRecord, readRecord, writeRecord } from '../../../src/service/cluster/disk-record.js';
+import { type DiskRecord, readRecord, withoutRecords, writeRecord } from '../../../src/service/cluster/disk-record.js';
 import { checkNotSplit, splitDetectorOf } from '../../../src/service/cluster/split-cluster.js';
 import { Startup } from '../../../src/service/cluster/startup.js';
 import { WaitLog } from '../../../src/service/cluster/wait-log.js';
@@ -61,7 +61,15 @@ describe('start-up', () => {
     if (record !== null && record.stage === undefined) await storage.append([Uint8Array.of(1)]);
     const waits = new WaitLog(network.clock, () => undefined, 'n1');
     const open = (ids = THREE) => {
-      const settings = { name: 'shop', id: 'n1', address: 'n1', members: peers(...ids), replaceDisk: true, log() {} };
+      const settings = {
+        name: 'shop',
+        id: 'n1',
+        address: 'n1',
+        members: peers(...ids),
+        replaceDisk: true,
+        maxFormatLevel: 8,
+        log() {},
+      };
       return Startup.open(settings as never, storage, network.sender, waits, 'new');
     };
     return { ...network, storage, waits, open };
@@ -87,7 +95,7 @@ describe('start-up', () => {
     const create = vi.spyOn(storage.snapshots, 'create');
     const startup = await open(['n1']);
     await startup.adoptRestoredLog(peers('n1'));
-    await startup.forgetPeers();
+    await startup.finish();
     expect(create).not.toHaveBeenCalled();
   });
 
@@ -103,18 +111,54 @@ describe('start-up', () => {
     },
   );
 
+  /** Answers as an empty founder, or as one that has recorded `recorded`. */
+  const founder =
+    (recorded: Record<string, object> = {}, levelReply: object = {}): Script =>
+    ({ type }, id) =>
+      type === 'status'
+        ? { type, ...statusOf(id, recorded[id]), peers: [] }
+        : { type: 'foundersLevel', diskId: id, maxLevel: 9, clusterId: 'c', recordedLevel: 7, ...levelReply };
+
   test('the creator runs its second round at once, and is busy until the list is durable', async () => {
-    const { open, storage, sent, advance } = await disk(null, (_, id) => ({
-      type: 'status',
-      ...statusOf(id),
-      peers: [],
-    }));
+    const { open, storage, sent, advance } = await disk(null, founder());
     const startup = await open();
     vi.spyOn(storage.snapshots, 'create').mockReturnValue(new Promise(() => undefined));
     void startup.run();
     await advance();
     expect(startup.status()).toMatchObject({ stage: 'busy', initialMembers: [] });
-    expect(sent).toEqual(['status n2', 'status n3', 'status n2', 'status n3']);
+    expect(sent).toEqual(['status', 'status', 'foundersLevel'].flatMap((type) => [`${type} n2`, `${type} n3`]));
+  });
+
+  test("the creator records the founders' level, keeps it across a restart, and removes it once it is ready", async () => {
+    const { open, storage, advance } = await disk(null, founder());
+    void (await open()).run();
+    await advance();
+    const restarted = await open();
+    expect(restarted.foundersLevelReply()).toMatchObject({ clusterId: 'new', maxLevel: 8, recordedLevel: 8 });
+    expect(await withoutRecords(storage).snapshots.list()).toEqual([]);
+
+    await restarted.finish();
+    expect([restarted.foundersLevel, (await open()).foundersLevel]).toEqual([0, 0]);
+  });
+
+  test('the creator records nothing, and is empty again, if a founder has changed its disk', async () => {
+    const { open, storage, advance } = await disk(null, founder({}, { diskId: 'other' }));
+    const startup = await open();
+    void startup.run();
+    await advance();
+    expect([startup.status().stage, (await storage.snapshots.list()).length]).toEqual(['empty', 1]);
+  });
+
+  test('another founder adopts the level from the members that have the list', async () => {
+    const initialMembers = [{ id: 'n1', address: 'n1', diskId: 'new' }, ...initial('n2', 'n3')];
+    const { open, sent, advance } = await disk(
+      null,
+      founder({ n2: { stage: 'recorded', clusterId: 'c', initialMembers } }),
+    );
+    void (await open()).run();
+    await advance();
+    expect(sent.filter((request) => request.startsWith('foundersLevel'))).toEqual(['foundersLevel n2']);
+    expect((await open()).foundersLevel).toBe(7);
   });
 
   test('a node whose peers are silent pauses between rounds, and names their problems', async () => {
