@@ -205,9 +205,10 @@ test('strict checks see into a sketch, and detect a type that does not round-tri
   const cluster = await run(testCluster({ ...definition, strict: true, members: ['n1'], clock }));
   const db = cluster.member('n1');
   await run((await run(cluster.connect())).call.merge(visitorsOf('ann')));
-  await expect(run(db.read(({ users }) => users.add('bob')))).rejects.toThrow('changed state.users');
+  await run(db.read(({ users }) => users.add('bob')));
   await expect(run(db.call.addRandom())).rejects.toThrow('differ in state.users');
-  await expect(run(db.call.addThenThrow())).rejects.toThrow(/changed state.users and then failed.*registered class/);
+  await expect(run(db.call.addThenThrow())).rejects.toThrow('addThenThrow failed: refused');
+  expect(await run(db.read(({ users }) => users.toBytes()))).toEqual(visitorsOf('ann').toBytes());
   await expect(run(db.call.storeLossy())).rejects.toThrow('"lossy" has other bytes after a round trip');
   await expect(run(cluster.close())).rejects.toMatchObject({ code: 'strict-check-failed' });
 });

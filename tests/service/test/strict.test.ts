@@ -8,6 +8,8 @@ import { virtualTime } from './virtual-cluster.js';
 
 type State = { items: unknown[] };
 
+const LEVEL_7 = { maxFormatLevel: 7 };
+
 function timed() {
   const clock = new ManualClock(1_000_000);
   return { clock, ...virtualTime(clock, []) };
@@ -68,29 +70,61 @@ describe('a strict test cluster', () => {
     await close();
   });
 
-  test('rejects a change through original() that a query or a failed command leaves behind', async () => {
+  test('at format level 7, rejects a change through original() that a query or a failed command leaves behind', async () => {
     const drop = ({ items }: State) => {
       original(items).pop();
       throw new RangeError('sold out');
     };
-    const { run, db, close } = await strictCluster({ drop }, { sorted: ({ items }) => original(items).sort() });
+    const { run, db, close } = await strictCluster(
+      { drop },
+      { sorted: ({ items }) => original(items).sort() },
+      LEVEL_7,
+    );
     await expect(run(db.query.sorted())).rejects.toThrow('the query "sorted" changed state.items[0]');
     await expect(run(db.call.drop())).rejects.toThrow('"drop" changed state.items and then failed');
     await expect(close()).rejects.toThrow('"sorted"');
   });
 
-  test('names original() if a command compares its result by identity', async () => {
+  test('rejects a change through original() in a query, and a savepoint that does not undo a change', async () => {
+    class Cell {
+      n = 0;
+      static fromBytes = ([n]: Uint8Array) => Object.assign(new Cell(), { n });
+      toBytes() {
+        return Uint8Array.of(this.n);
+      }
+      beginSavepoint() {
+        return { commit: () => undefined, rollBack: () => undefined };
+      }
+    }
+    const count = ({ cell }) => {
+      cell.n++;
+      throw new RangeError('sold out');
+    };
+    const options = { types: { cell: Cell }, state: { items: [2, 1], cell: new Cell() } };
+    const { run, db, close } = await strictCluster(
+      { count },
+      { sorted: ({ items }) => original(items).sort() },
+      options,
+    );
+    await expect(run(db.query.sorted())).rejects.toThrow(
+      'changed state.items[0]. It must only read the result of original()',
+    );
+    await expect(run(db.call.count())).rejects.toThrow('changed state.cell and then failed. A savepoint must undo');
+    await expect(close()).rejects.toThrow('"sorted"');
+  });
+
+  test('at format level 7, names original() if a command compares its result by identity', async () => {
     const remove = (state: State) => {
       const [first] = original(state.items);
       state.items = state.items.filter((item) => item !== first);
     };
-    const { run, db, close } = await strictCluster({ remove, fill: ({ items }) => items.unshift({}) }, {});
+    const { run, db, close } = await strictCluster({ remove, fill: ({ items }) => items.unshift({}) }, {}, LEVEL_7);
     await run(db.call.fill());
     await expect(run(db.call.remove())).rejects.toThrow(/differs in state.items.*original\(\).*IDs/);
     await expect(close()).rejects.toThrow('"remove"');
   });
 
-  test('rejects a constant that is stored after original(), but not its copy, a frozen one or a stored record', async () => {
+  test('at format level 7, rejects only a constant that is stored after original() without a copy', async () => {
     const [defaults, frozen] = [{ tags: [] }, Object.freeze({ plan: 'free' })];
     const adding = (record: (stored: unknown[]) => unknown) => (state: State) => {
       state.items.push(record(original(state.items)));
@@ -100,7 +134,7 @@ describe('a strict test cluster', () => {
       copied: adding((stored) => [structuredClone(defaults), frozen, stored[2]]),
       shallow: adding(() => ({ ...defaults })),
     };
-    const { run, db, close } = await strictCluster(commands, {});
+    const { run, db, close } = await strictCluster(commands, {}, LEVEL_7);
     await run(db.call.plain());
     await run(db.call.copied());
     await expect(run(db.call.shallow())).rejects.toThrow(/constant in state.items\[4\].tags .*structuredClone/);

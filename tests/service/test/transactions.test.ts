@@ -1,4 +1,5 @@
 /** The rules of transactions, through the public API of each protocol and of shards. */
+import { BloomFilter } from '@dsys/bloom';
 import { ManualClock } from '@dsys/core/driver';
 import { original } from '@dsys/core/service';
 import * as paxos from '@dsys/paxos/service-testing';
@@ -13,6 +14,31 @@ import { virtualTime } from './virtual-cluster.js';
 
 const NESTED_CALL = 'A command cannot make a call';
 const initial = () => ({ ada: 100, bob: 0, queue: [1, 2], users: new Map() });
+
+/** A class without a savepoint. */
+class IdList {
+  ids: string[] = [];
+  static fromBytes(bytes: Uint8Array) {
+    return Object.assign(new IdList(), { ids: JSON.parse(new TextDecoder().decode(bytes)) });
+  }
+  toBytes() {
+    return new TextEncoder().encode(JSON.stringify(this.ids));
+  }
+}
+
+const PAYMENTS = {
+  types: { bloom: BloomFilter, ids: IdList },
+  state: { seen: BloomFilter.create({ layout: 'classic', bitCount: 512, hashCount: 7 }), paid: new IdList() },
+  commands: {
+    pay({ seen, paid }, id: string, cents: number) {
+      if (!seen.addIfNew(id)) return 'duplicate';
+      paid.ids.push(id);
+      if (cents > 0) throw new RangeError('overdrawn');
+      return 'paid';
+    },
+  },
+  queries: { peek: ({ seen }, id: string) => seen.addIfNew(id), paid: (state) => original(state).paid.ids },
+};
 
 const PROTOCOLS = {
   Raft: raft.testCluster,
@@ -49,6 +75,17 @@ describe.each(Object.keys(PROTOCOLS))('on %s', (protocol) => {
     expect(await run(db.query.all())).toEqual(initial());
   });
 
+  test.each([false, true])(
+    'a failed command or a query changes no registered instance (strict: %s)',
+    async (strict) => {
+      const { cluster, run, db } = await start(protocol, PAYMENTS.commands, { ...PAYMENTS, strict });
+      await expect(run(db.call.pay('a', 30))).rejects.toThrow('overdrawn');
+      expect(await run(db.query.peek('a'))).toBe(true);
+      expect([await run(db.call.pay('a', 0)), await run(db.call.pay('a', 0))]).toEqual(['paid', 'duplicate']);
+      expect([await run(db.query.paid()), cluster.stateOf('n1').paid.ids]).toEqual([['a'], ['a']]);
+    },
+  );
+
   test('Math.random does not advance this.random(), so one member may draw from it alone', async () => {
     let runs = 0;
     function draw(state) {
@@ -68,19 +105,22 @@ describe.each(Object.keys(PROTOCOLS))('on %s', (protocol) => {
     }
   });
 
-  test('a command that opens too much is logged once, unless it uses original()', { tags: 'extended' }, async () => {
+  test('a function that opens too much is logged once, unless it is a query with original()', {
+    tags: 'extended',
+  }, async () => {
     const commands = {
       fill: (state) => void (state.bytes = new Uint8Array(26_000_000)),
       slow: (state) => state.bytes[0],
-      fast: (state) => original(state).bytes[0],
     };
+    const queries = { fast: (state) => original(state).bytes[0] };
     const options = protocol === 'PBFT' ? {} : { members: ['n1'], checkIntervalMs: 0 };
-    const { run, db, codes } = await start(protocol, commands, options);
+    const { run, db, codes } = await start(protocol, commands, { ...options, queries });
     const scans = () => codes.filter((code) => code === 'n1 large-scan');
-    for (const name of ['fill', 'fast']) await run(db.call[name]());
+    await run(db.call.fill());
+    await run(db.query.fast());
     expect(scans()).toEqual([]);
 
-    for (const name of ['slow', 'slow', 'fast']) await run(db.call[name]());
+    for (const name of ['slow', 'slow']) await run(db.call[name]());
     expect(scans()).toHaveLength(1);
   });
 });

@@ -63,7 +63,7 @@ export function warningOfReturnedState(handlers: Handlers, log: Warn, isSharded 
       calls++;
       isSuspect = false;
       const result = handler.call(this, state, ...args);
-      if (draftOf(state)?.scope.hasWritten || (before !== null && !hasContents(states, before))) {
+      if (draftOf(state)?.scope.mayHaveWritten() || (before !== null && !hasContents(states, before))) {
         inspected = MAX_INSPECTED_CALLS; // The command works in place, so its result may be the previous state.
         return result;
       }

@@ -3,12 +3,22 @@
  * between a view and the real object changes the bytes of its result, or of the state.
  */
 import { seededRandom, unit } from '@dsys/codec/random';
+import { original } from '../../src/replicated/transactions/original.js';
+import { Queue, SavingQueue } from './instance-types.js';
 
 const KEYS = ['a', 'b', 'c', 'd', '0', '7', '3', 'toString'];
 const PRIMITIVES = [0, -0, 1, 2, Number.NaN, 'a', 'b', 'c', null, undefined, true, 5n];
 
-/** @param freezes - Whether the command also creates frozen and sealed objects. */
-export function randomCommand(seed: number, state: object, freezes: boolean): unknown {
+export interface Features {
+  /** Whether the command also creates frozen and sealed objects. */
+  readonly freezes?: boolean;
+  /** Whether it also creates instances of registered classes. */
+  readonly hasInstances?: boolean;
+  /** Whether it also reads and writes through `original`. */
+  readonly usesOriginal?: boolean;
+}
+
+export function randomCommand(seed: number, state: object, features: Features): unknown {
   const random = seededRandom(seed);
   const below = (count: number): number => Math.floor(unit(random) * count);
   const pick = <T>(items: readonly T[]): T => items[below(items.length)]!;
@@ -34,7 +44,13 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
     () => new Date(below(9)),
     () => Uint8Array.of(below(9), 1, 2),
   ];
-  if (freezes) {
+  if (features.hasInstances) {
+    creators.push(
+      () => new Queue([below(9)]),
+      () => new SavingQueue([below(9)]),
+    );
+  }
+  if (features.freezes) {
     creators.push(
       () => Object.freeze({ a: old(), b: Object.freeze([old(), { a: old() }]) }),
       () => Object.seal({ a: old(), b: old() }),
@@ -122,6 +138,7 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
       else if (target instanceof Map || target instanceof Set) pick(onCollection)(target);
       else if (target instanceof Date) see(target.setUTCSeconds(target.getUTCSeconds() + 1));
       else if (target instanceof Uint8Array) see(target.reverse()[below(3)]!++);
+      else if (target instanceof Queue) see(below(3) ? target.items.push(below(9)) : target.items.shift());
       else pick(onObject)(target);
     } catch (error) {
       trace.push((error as Error).name); // The target is frozen or sealed.
@@ -129,6 +146,6 @@ export function randomCommand(seed: number, state: object, freezes: boolean): un
   }
 
   seeAll(Object.values(state));
-  while (steps > 0) step(pick(known));
+  while (steps > 0) step(features.usesOriginal && below(2) ? original(pick(known)) : pick(known));
   return { trace, part: pick(known) };
 }

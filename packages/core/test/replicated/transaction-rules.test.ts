@@ -1,11 +1,12 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
+import { serialize } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { refuseInsideCommand } from '../../src/replicated/running-command.js';
-import { draftOf } from '../../src/replicated/transactions/draft.js';
 import { original } from '../../src/replicated/transactions/original.js';
 import { contentsOf } from '../../src/values/contents.js';
-import { encodeLosslessly, encodeValue } from '../../src/values/values.js';
+import { encodeLosslessly } from '../../src/values/values.js';
+import { Queue, SavingQueue, TYPES } from './instance-types.js';
 import { bytesOf, call, FACTS, runnerOf } from './runner.js';
 
 const PLAIN = 'Use JSON values, Map, Set, Date, bigint or Uint8Array.';
@@ -18,6 +19,7 @@ const PROTOTYPE = 'its prototype was changed. If a key can be "__proto__", use a
 const shop = () => ({
   users: new Map([['ada', { tags: ['a'], roles: new Set(), since: new Date(5) }]]),
   list: [{ n: 1 }, { n: 2 }],
+  seats: Uint8Array.of(1, 2),
 });
 
 function refuse(): never {
@@ -113,7 +115,19 @@ const LOSSES: [title: string, command: (state) => unknown, path: string, because
     'a frozen stored object',
     (s) => Object.freeze(s.list),
     'state.list',
-    'it was frozen or sealed. Freeze a copy instead.',
+    'it was frozen or sealed. Freeze structuredClone(part) instead, and pass such a copy to a library that freezes, such as Immer or Mutative.',
+  ],
+  [
+    'a native copy of a Set',
+    (s) => (s.x = Set.prototype.difference.call(s.users.get('ada').roles, new Set())),
+    'state.x.(item)',
+    'a native method has copied a Map or Set of the state without its entries. Copy it with structuredClone(part), also before you pass it to a library such as Mutative.',
+  ],
+  [
+    'bytes whose buffer was transferred',
+    (s) => s.seats.buffer.transfer(),
+    'state.seats',
+    'its buffer was transferred. Store an array of the new buffer in its place, or transfer a copy.',
   ],
   ['a function', (s) => s.users.get('ada').tags.push(() => 1), 'state.users.ada.tags[1]', `it is a function. ${PLAIN}`],
   [
@@ -181,7 +195,12 @@ describe('a value that a snapshot would lose', () => {
       state.users.get('ada').cache = () => 1;
       state.users.delete('ada');
     });
-    expect(runner.state).toEqual({ users: new Map(), list: [{ n: 2 }], hash: Uint8Array.of(1) });
+    expect(runner.state).toEqual({
+      users: new Map(),
+      list: [{ n: 2 }],
+      seats: Uint8Array.of(1, 2),
+      hash: Uint8Array.of(1),
+    });
   });
 
   test('is found in a record that remains reachable only through objects that the command has not read', () => {
@@ -246,6 +265,17 @@ describe('a view', () => {
     expect(seen).toEqual([expected, true, inspect(expected, { depth: 9, breakLength: 999 })]);
   });
 
+  test.each(['users', 'list', 'record'])('that native code cannot clone gives an error with the remedy: %s', (name) => {
+    const runner = runnerOf({ ...shop(), record: {} });
+    const native = structuredClone;
+    const remedy = / could not be cloned\. Native code such as postMessage\(\) .* Pass it structuredClone\(part\)\.$/;
+    expect(() => call(runner, (state) => serialize(state[name]))).toThrow(remedy);
+    expect(() => runner.read((state) => native(state[name]))).toThrow(
+      expect.objectContaining({ name: 'DataCloneError', message: expect.stringMatching(remedy) }),
+    );
+    expect(call(runner, (state) => serialize(structuredClone(state[name])).length)).toBeGreaterThan(0);
+  });
+
   test('is not confused with an object that inherits from it', () => {
     const runner = runnerOf(shop());
     expect(() => call(runner, (state) => void (state.x = Object.create(state.list[0])))).toThrow('state.x cannot be');
@@ -260,76 +290,118 @@ describe('a view', () => {
     expect(isDeepStrictEqual(runner.state, { list })).toBe(true);
   });
 
-  test('that outlives its command changes the stored object directly', () => {
-    const runner = runnerOf({ record: { a: 1, b: 2 }, map: new Map([[1, 1]]) });
-    let kept = {};
-    call(runner, (state) => void (kept = { ...state }));
-    Object.assign(kept.record, { a: 3, c: 4 });
-    delete kept.record.b;
-    kept.map.clear();
-    expect(runner.state).toEqual({ record: { a: 3, c: 4 }, map: new Map() });
-  });
-
   test('of an array undoes a sort with a temporary hole', () => {
     const runner = runnerOf([3, 1, 2]);
     const sortWithHole = (list) => [delete list[0], list.sort(), Object.keys(list)][2];
     expect(runner.read(sortWithHole)).toEqual(['0', '1']);
     expect(runner.state).toEqual([3, 1, 2]);
   });
+});
 
-  test('that moves into an instance of a registered class behaves like a plain object', () => {
-    class Queue {
-      items = [];
-      static fromBytes = () => new Queue();
-    }
-    const types = {
-      queue: {
-        is: (value: object) => value instanceof Queue,
-        toBytes: (queue: Queue) => encodeValue(queue.items, 'items'),
-        fromBytes: Queue.fromBytes,
-      },
+describe('a view that outlives its call', () => {
+  function keptView() {
+    const state = { ...shop(), queue: new Queue(), saving: new SavingQueue() };
+    const runner = runnerOf(Object.assign(state, { self: state }), TYPES);
+    let kept = {};
+    call(runner, (view) => void [(kept = view), view.queue.items.push(1)]);
+    return { runner, kept, before: bytesOf(runner) };
+  }
+
+  test('shows the current state', () => {
+    const { runner, kept } = keptView();
+    call(runner, ({ list }) => list[0].n++);
+    expect([kept.list[0].n, kept.queue.items, kept.self.self === kept.self]).toEqual([2, [1], true]);
+    expect(original(kept.list)).toBe(kept.list);
+  });
+
+  test.each<(kept) => unknown>([
+    (kept) => kept.list[0].n++,
+    (kept) => delete kept.list,
+    (kept) => kept.list.pop(),
+    (kept) => (kept.list[0] = 1),
+    (kept) => kept.users.set('bob', 1),
+    (kept) => kept.users.delete('ada'),
+    (kept) => kept.users.clear(),
+  ])('refuses a write, so that a later command that fails changes nothing: %s', (write) => {
+    const { runner, kept, before } = keptView();
+    expect(() => call(runner, () => [write(kept), refuse()])).toThrow(
+      'A part of the state was changed after the command or query that read it had ended. Change the state only while a command runs, and keep only structuredClone(part) in a variable or in an instance with a savepoint.',
+    );
+    expect(bytesOf(runner)).toBe(before);
+  });
+
+  test('leads only to copies of dates, bytes and instances', () => {
+    const { runner, kept, before } = keptView();
+    kept.users.get('ada').since.setTime(1);
+    kept.seats.fill(0);
+    for (const { items } of [kept.queue, kept.saving]) items.push(2);
+    expect([bytesOf(runner), kept.seats]).toEqual([before, Uint8Array.of(1, 2)]);
+  });
+
+  test('changes nothing in an async function, whose rejection is handled', async () => {
+    const runner = runnerOf({ n: 0 });
+    const increment = async (state) => {
+      await null;
+      state.n++;
     };
-    const commands: ((state) => unknown)[] = [
-      (state) => state.queue.items.push(state.jobs.pop(), state.map, state.jobs, delete state.map, delete state.jobs),
-      ({ queue: { items }, owner }) => [items[0].tries++, items[0].log.push(owner), delete items[0].name],
-      ({ queue: { items } }) => [items[1].set(2, 2).delete(1), items[1].size, items[2].push(1), [...items[1]]],
-      ({ queue: { items } }) => items[1].clear(),
-      (state) => (state.done = { job: state.queue.items.shift().tries, rest: state.queue.items.splice(0) }),
-    ];
-    const initial = () => ({
-      queue: new Queue(),
-      jobs: [{ tries: 0, name: 'a', log: [] }],
-      map: new Map([[1, 1]]),
-      owner: {},
-    });
-    const [atomic, plain] = [runnerOf(initial(), types), runnerOf(initial(), types)];
+    expect(() => call(runner, increment)).toThrow('an instance of Promise');
+    expect(() => runner.read(increment)).toThrow('an instance of Promise');
+    for (let i = 0; i < 5; i++) await null;
+    expect(runner.state).toEqual({ n: 0 });
+  });
+});
 
-    for (const command of commands) {
-      expect(atomic.execute('command', FACTS, command)).toEqual(plain.resultOf(() => command(plain.state), true));
-      expect(bytesOf(atomic)).toBe(bytesOf(plain));
-    }
-    expect(contentsOf(atomic.state as object, 1e6)!.some(draftOf)).toBe(false);
+describe('a stored Date or byte array', () => {
+  test('survives the transfer of its buffer in a failed command or a query, and is replaced by a successful one', () => {
+    const runner = runnerOf(shop());
+    const grow = (state) => (state.seats = new Uint8Array(state.seats.buffer.transfer(3)));
+    expect(() => call(runner, (state) => [grow(state), refuse()])).toThrow('refused');
+    runner.read(grow);
+    expect(runner.state).toEqual(shop());
+
+    call(runner, grow);
+    expect(runner.state.seats).toEqual(Uint8Array.of(1, 2, 0));
+  });
+
+  test('is not frozen, and gets no prototype or hidden property, in a failed command', () => {
+    const since = new Date(5);
+    const spoil = ([date]) => Object.freeze(Object.setPrototypeOf(Object.assign(date, { [Symbol.match]: 1 }), null));
+    expect(() => call(runnerOf([since]), (list) => [spoil(list), refuse()])).toThrow('refused');
+    expect([Object.isFrozen(since), since.getTime(), Reflect.ownKeys(since)]).toEqual([false, 5, []]);
+  });
+
+  test('is not changed through the object that an earlier call has kept, which is inserted as a new one', () => {
+    const runner = runnerOf({ since: new Date(5) });
+    let kept = new Date(0);
+    call(runner, ({ since }) => void (kept = since));
+    call(runner, (state) => void [kept.setTime(6), (state.until = kept)]);
+    expect(runner.state).toEqual({ since: new Date(5), until: new Date(6) });
   });
 });
 
 describe('original()', () => {
-  test('opens no object, and the records that it returns stay shared when they are stored again', () => {
-    const records = Array.from({ length: 10 }, (_, n) => ({ n }));
-    const runner = runnerOf({ list: records, first: records[0] });
-    const opened: number[] = [];
-    runner.onLargeScan = (_, count) => opened.push(count);
-
-    call(runner, (state) => void (state.list = original(state.list).filter(({ n }) => n < 2)));
-    expect(call(runner, (state) => [state.list.length, state.list[0] === state.first])).toEqual([2, true]);
-    expect(opened).toEqual([2, 3]);
+  test('returns its argument in a command, also after a change, so a failure undoes everything', () => {
+    const runner = runnerOf(shop());
+    const move = (state) => {
+      state.users.set('first', original(state.list)[0]);
+      state.users.get('first').n++;
+      original(state.list).pop();
+      refuse();
+    };
+    expect(() => call(runner, move)).toThrow('refused');
+    expect(runner.state).toEqual(shop());
   });
 
-  test('throws after a change, and returns any other value as it is', () => {
+  test('returns the stored part in a query, until that changes the state', () => {
+    const state = shop();
+    const scan = ({ list }) => [original(list) === state.list, list.pop(), original(list) === list, original(5)];
+    expect(runnerOf(state).read(scan)).toEqual([true, { n: 2 }, true, 5]);
+  });
+
+  test('does not let a query change a record that it has found, and then looks up in the state', () => {
     const runner = runnerOf(shop());
-    expect(() => call(runner, (state) => [state.list.pop(), original(state.users)])).toThrow(
-      'original() was called after a change to the state. Call it before the first change.',
-    );
-    expect([original(5), original(runner.state)]).toEqual([5, shop()]);
+    runner.read((state) => [(state.first = original(state.list)[0]), state.list[0].n++]);
+    expect(runner.state).toEqual(shop());
   });
 });
 

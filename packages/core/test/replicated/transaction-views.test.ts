@@ -279,30 +279,6 @@ describe('a view of a collection', () => {
   });
 });
 
-test('views that outlive their command read and write the state directly', () => {
-  const state = initial();
-  let kept = {};
-  call(runnerOf(state), (view) => void (kept = { ...view, written: view.list.push(4) }));
-  kept.list.push(kept.list.shift());
-  Object.assign(kept.list, { 0: 0, x: 1, length: 3 });
-  delete kept.list.x;
-  kept.map.set('x', { n: 2 }).delete('a');
-  kept.set.clear();
-  kept.set.add(4);
-
-  expect([state.list, [...state.map.keys()], [...kept.set]]).toEqual([[0, { n: 3 }, 4], ['b', 'c', 'x'], [4]]);
-  expect(kept.record.b).toBe(state.record.b);
-  expect(original(kept.list)).toBe(state.list);
-});
-
-test('a view that outlives a failed command writes the state directly too', () => {
-  const runner = runnerOf({});
-  let kept = {};
-  expect(() => call(runner, (view) => [(kept = view), refuse()])).toThrow('refused');
-  kept.a = 1;
-  expect(runner.state).toEqual({ a: 1 });
-});
-
 test('a constant is copied even if the state already has it', () => {
   const constant = { n: 1 };
   const runner = runnerOf({ a: constant });
@@ -312,7 +288,7 @@ test('a constant is copied even if the state already has it', () => {
 });
 
 describe('structuredClone in a command', () => {
-  test('copies a view that has an instance of a registered class, which the state keeps as it is', () => {
+  test('copies a view that has an instance of a registered class', () => {
     class Point {
       x = 1;
     }
@@ -321,7 +297,6 @@ describe('structuredClone in a command', () => {
     const point = new Point();
     call(runnerOf({}), () => 'a command of a service without types');
     expect(call(runner, (state) => structuredClone(Object.assign(state, { point })).point.x)).toBe(1);
-    expect(runner.state.point).toBe(point);
   });
 
   test('uses a polyfill that was installed after an earlier command', () => {
@@ -331,22 +306,6 @@ describe('structuredClone in a command', () => {
     vi.stubGlobal('structuredClone', () => 'polyfill');
     onTestFinished(() => void vi.unstubAllGlobals());
     expect(call(runner, clone)).toBe('polyfill');
-  });
-});
-
-describe('original()', () => {
-  test('may follow operations that have changed nothing', () => {
-    const scan: Command = (state) => [delete state.x, delete state.list[9], state.map.delete('x'), original(state.set)];
-    expect(call(runnerOf(initial()), scan)).toEqual([true, true, false, new Set([1, 2, 3])]);
-  });
-
-  test('does not let a frozen object, or the view of an earlier command, into the state', () => {
-    const runner = runnerOf({ a: { n: 1 } });
-    let kept = {};
-    call(runner, ({ a }) => void (kept = a));
-    call(runner, (state) => void [original(state), (state.b = Object.freeze({ n: 1 })), (state.c = kept)]);
-    call(runner, ({ b, c }) => [b.n++, c.n++]);
-    expect(runner.state).toEqual({ a: { n: 1 }, b: { n: 2 }, c: { n: 2 } });
   });
 });
 

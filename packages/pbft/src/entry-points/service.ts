@@ -4,6 +4,7 @@
  *
  * @module
  */
+export type { DeepReadonly, Savepoint } from '@dsys/core/service';
 export { CommandFailed, joinMetrics, NotApplied, OutcomeUnknown, original, StartupFailed } from '@dsys/core/service';
 export { defineService } from '../service/replicated/definition.js';
 export type { Accept, PbftContext, PbftDefinition, PbftFunctions } from '../service/replicated/types.js';

@@ -5,9 +5,7 @@
 import { type Collection, CollectionDraft, type CollectionKind } from './collection-draft.js';
 import { type Property, viewPropertiesOf } from './collection-methods.js';
 import { DRAFT, type Scope } from './draft.js';
-
-/** Its description is part of an error's text. */
-const UNCLONEABLE = Symbol('a Map or Set of the replicated state');
+import { UNCLONEABLE } from './view-errors.js';
 
 /** As data properties, these would make V8 give each view a hash table of over 1 kB. Getters take no room in the view. */
 const SET_OPERATIONS = /^(union|intersection|difference|symmetricDifference|is[A-Z]\w+)$/;

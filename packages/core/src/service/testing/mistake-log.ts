@@ -3,7 +3,7 @@ import { logOf } from '../../driver/telemetry/logger.js';
 import { FIELD_MISSING } from '../../replicated/releases/new-fields.js';
 import { RETURNED_STATE } from '../../replicated/returned-state.js';
 import { ALARM_BACKLOG, ALARM_FAILING } from '../alarm/alarm.js';
-import { LARGE_SCAN } from '../diagnostics/large-scans.js';
+import { LARGE_INSTANCE, LARGE_SCAN } from '../diagnostics/large-scans.js';
 import { PROGRAMMING_ERROR } from '../diagnostics/programming-errors.js';
 
 const MISTAKES: readonly unknown[] = [
@@ -11,6 +11,7 @@ const MISTAKES: readonly unknown[] = [
   FIELD_MISSING,
   PROGRAMMING_ERROR,
   LARGE_SCAN,
+  LARGE_INSTANCE,
   ALARM_FAILING,
   ALARM_BACKLOG,
 ];

@@ -1,25 +1,19 @@
 /**
- * Dates and bytes have no views, because native code must be able to read them. A function gets the stored object itself,
- * and its contents are saved first.
+ * At format level 7, a function gets a stored `Date` or byte array itself, and its contents are saved first. That cannot
+ * undo everything, such as `transfer()` on the array's buffer, but later entries of that level may depend on it.
  */
 import { areEqualBytes } from '../../values/cbor/format.js';
 import { type Loss, lossIn } from '../../values/losses.js';
-
-/** An object whose changes are not intercepted, so they are looked for at the end of the transaction. */
-export interface Watched {
-  readonly stored: object;
-  loss(): Loss | null;
-  hasChanged?(): boolean;
-  /** Undoes the changes, and returns whether there were any. */
-  restore?(): boolean;
-}
+import type { Watched } from './draft.js';
 
 export class SavedDate implements Watched {
   readonly stored: Date;
+  readonly view: Date;
   private readonly time: number;
 
   constructor(stored: Date) {
     this.stored = stored;
+    this.view = stored;
     this.time = stored.getTime();
   }
 
@@ -31,22 +25,23 @@ export class SavedDate implements Watched {
     return !Object.is(this.stored.getTime(), this.time) || this.loss() !== null;
   }
 
-  restore(): boolean {
+  restore(): void {
     const { stored, time } = this;
-    if (!this.hasChanged()) return false;
+    if (!this.hasChanged()) return;
 
     stored.setTime(time);
     for (const key of Object.keys(stored)) Reflect.deleteProperty(stored, key);
-    return true;
   }
 }
 
 export class SavedBytes implements Watched {
   readonly stored: Uint8Array;
+  readonly view: Uint8Array;
   private readonly bytes: Uint8Array;
 
   constructor(stored: Uint8Array) {
     this.stored = stored;
+    this.view = stored;
     this.bytes = stored.slice();
   }
 
@@ -58,9 +53,7 @@ export class SavedBytes implements Watched {
     return !areEqualBytes(this.stored, this.bytes);
   }
 
-  restore(): boolean {
-    if (!this.hasChanged()) return false;
-    this.stored.set(this.bytes);
-    return true;
+  restore(): void {
+    if (this.hasChanged()) this.stored.set(this.bytes);
   }
 }

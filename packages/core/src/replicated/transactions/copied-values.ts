@@ -1,0 +1,64 @@
+/**
+ * Dates and bytes have no views, because native code must be able to read them. A function gets a copy, whose contents the
+ * commit writes back. So nothing that it does to the copy, such as `transfer()` on its buffer, can reach the state earlier.
+ */
+import { areEqualBytes } from '../../values/cbor/format.js';
+import { type Loss, lossIn, TRANSFERRED } from '../../values/losses.js';
+import type { Watched } from './draft.js';
+import { Source } from './hidden-fields.js';
+
+/** While a command runs, the global is a slower proxy. */
+const NativeDate = Date;
+
+export class DateCopy implements Watched {
+  readonly stored: Date;
+  readonly view: Date;
+
+  constructor(stored: Date) {
+    this.stored = stored;
+    this.view = new NativeDate(stored.getTime());
+    Source.set(this.view, stored);
+  }
+
+  /** The function may have replaced the copy's own `getTime`. */
+  private get time(): number {
+    return NativeDate.prototype.getTime.call(this.view);
+  }
+
+  hasChanged(): boolean {
+    return !Object.is(this.time, this.stored.getTime());
+  }
+
+  loss(): Loss | null {
+    return lossIn(this.view, 'Date');
+  }
+
+  writeBack(): void {
+    if (this.hasChanged()) this.stored.setTime(this.time);
+  }
+}
+
+export class BytesCopy implements Watched {
+  readonly stored: Uint8Array;
+  readonly view: Uint8Array;
+
+  constructor(stored: Uint8Array) {
+    this.stored = stored;
+    this.view = new Uint8Array(stored);
+    Source.set(this.view, stored);
+  }
+
+  hasChanged(): boolean {
+    return !areEqualBytes(this.view, this.stored);
+  }
+
+  /** An array whose buffer was transferred is empty. */
+  loss(): Loss | null {
+    return this.view.length === this.stored.length ? null : TRANSFERRED;
+  }
+
+  /** With a loss, the function has removed the array from the state. */
+  writeBack(): void {
+    if (this.loss() === null) this.stored.set(this.view);
+  }
+}
