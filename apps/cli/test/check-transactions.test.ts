@@ -58,7 +58,7 @@ describe('dsys check --model list-append', () => {
     expect(JSON.parse((await check(EDN, '--json')).out)).toMatchObject({
       kind: 'dsys-check-verdict',
       verdict: 'illegal',
-      level: 'serializable',
+      level: 'strict-serializable',
       anomalies: [{ name: 'G2-item', cycle: [{ from: 0, to: 1, kind: 'rw', key: 'x' }, { key: 'y' }] }],
     });
   });
@@ -71,11 +71,18 @@ describe('dsys check --model list-append', () => {
     expect(page!.match(/class="dependency rw"/g)).toHaveLength(2);
   });
 
-  test('warns of a lost write that the level allows', async () => {
+  test('a lost write is a violation by default, and a warning at a level that allows it', async () => {
     const events = [':append 1 1', ':append 1 2', ':r 1 [2]'].map(
       (operation) => `{:type :invoke :value [[${operation}]]} {:type :ok :value [[${operation}]]}`,
     );
-    expect(await check(events.join('\n'))).toMatchObject({ code: 0, out: expect.stringContaining('writes were lost') });
+    expect(await check(events.join('\n'))).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/NOT STRICT SERIALIZABLE.*lost-write.*Only strict .* --level serializable/s),
+    });
+    expect(await check(events.join('\n'), '--level', 'serializable')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('writes were lost'),
+    });
   });
 
   test('names the line of an operation from another workload', async () => {

@@ -37,8 +37,16 @@ describe('anomalies', () => {
     ['G-single-realtime', 'x+1 | x=1 | x='],
     ['lost-write', 'x+1 | x='],
   ])('%s in "%s" is forbidden only by strict serializability', (name, script) => {
-    expect(checkTransactions(sequential(script)).verdict).toBe('ok');
-    expect(namesOf(sequential(script), 'strict-serializable')).toEqual([name]);
+    expect(checkTransactions(sequential(script), { level: 'serializable' }).verdict).toBe('ok');
+    const { anomalies } = checkTransactions(sequential(script));
+    expect(anomalies).toMatchObject([{ name }]);
+    expect(anomalies[0]!.explanation.at(-1)).toMatch(/^Only strict serializability .* level: 'serializable'/);
+  });
+
+  test('if a history is not serializable either, no anomaly suggests that level', () => {
+    const { anomalies } = checkTransactions([...sequential('x+1 | x='), ...concurrent('a= b+1 | b= a+1')]);
+    expect(anomalies).toMatchObject([{ name: 'lost-write' }, { name: 'G2-item' }]);
+    expect(anomalies.flatMap(({ explanation }) => explanation).join()).not.toContain('Only strict');
   });
 
   test('a transaction with an unknown outcome may commit late, or never', () => {
@@ -93,6 +101,14 @@ describe('lost writes', () => {
     },
   );
 
+  test('by default, a store that has lost all its writes is illegal', () => {
+    expect(checkTransactions(sequential('x+1 | x+2 | x+3 | x='))).toMatchObject({
+      verdict: 'illegal',
+      level: 'strict-serializable',
+      anomalies: [{ name: 'lost-write', count: 3 }],
+    });
+  });
+
   test('a cycle on other keys is still reported', () => {
     const history = [...sequential(LOSS), ...concurrent('a= b+1 | b= a+1')];
     expect(namesOf(history, 'strict-serializable')).toEqual(['lost-write', 'G2-item']);
@@ -103,7 +119,7 @@ describe('lost writes', () => {
   });
 
   test.each(['x+1 | x+2 | x=2', 'x+1 | x=', 'x+1 | x=1 | x='])('a level that allows "%s" gives a warning', (script) => {
-    expect(checkTransactions(sequential(script))).toMatchObject({
+    expect(checkTransactions(sequential(script), { level: 'serializable' })).toMatchObject({
       verdict: 'ok',
       warnings: [{ name: 'lost-write' }],
     });

@@ -26,10 +26,15 @@ export const ISOLATION_LEVELS: readonly IsolationLevel[] = [
   'strict-serializable',
 ];
 
+const ONLY_STRICT =
+  'Only strict serializability forbids this. If the system may serve stale reads or lose writes, ' +
+  "pass level: 'serializable', or --level serializable to dsys check.";
+
 const OPTION_NAMES: OptionNames<TransactionOptions> = { level: true, steps: true };
 
 /**
- * Checks whether a history of list-append transactions satisfies an isolation level.
+ * Checks whether a history of list-append transactions satisfies an isolation level. The default is strict
+ * serializability, because every weaker level accepts a store that loses all its writes.
  *
  * @param history - Events whose `value` is a list of {@link ListOperation}s. An `ok` event repeats the operations of
  * its invocation, with the results of the reads.
@@ -68,16 +73,24 @@ export function checkTransactions(
     return { verdict: isComplete && counts.ok > 0 ? 'ok' : 'unknown', level, counts, anomalies, warnings };
   }
 
-  if (!lost?.isCorroborated) return { verdict: 'illegal', level, counts, anomalies, warnings: [] };
-
   // One lost write causes cycles of many kinds, which would hide their cause. Report only those on other keys.
-  const others = findAnomalies(transactions, keys, lost.keys, settings).anomalies;
-  return { verdict: 'illegal', level, counts, anomalies: [lost.anomaly, ...others], warnings: [] };
+  const reported = lost?.isCorroborated
+    ? [lost.anomaly, ...findAnomalies(transactions, keys, lost.keys, settings).anomalies]
+    : anomalies;
+
+  // Cycles are first searched without the real-time order, so any violation of serializability is among the anomalies.
+  const isSerializable = anomalies.every(({ name }) => name.endsWith('-realtime'));
+  const explained = isSerializable ? reported.map(withLevelAdvice) : reported;
+  return { verdict: 'illegal', level, counts, anomalies: explained, warnings: [] };
+}
+
+function withLevelAdvice(anomaly: Anomaly): Anomaly {
+  return { ...anomaly, explanation: [...anomaly.explanation, ONLY_STRICT] };
 }
 
 function settingsOf(options: TransactionOptions): Required<TransactionOptions> {
   const given = resolveOptions('checkTransactions', options, OPTION_NAMES);
-  const { level = 'serializable', steps = 50_000_000 } = given;
+  const { level = 'strict-serializable', steps = 50_000_000 } = given;
   if (!ISOLATION_LEVELS.includes(level)) throw outOfRange('level', `one of ${ISOLATION_LEVELS.join(', ')}`, level);
   if (!Number.isInteger(steps) || steps < 1) throw outOfRange('steps', 'a positive integer', steps);
   return { level, steps };

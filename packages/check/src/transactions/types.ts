@@ -71,16 +71,17 @@ export interface Anomaly {
   readonly transactions: readonly Transaction[];
   /** The edges of the cycle, where `cycle[i]` leaves `transactions[i]`. Empty if the anomaly is not a cycle. */
   readonly cycle: readonly Dependency[];
-  /** The evidence, in plain sentences. */
+  /** The evidence, in plain sentences. If the history is serializable, but not strictly, the last ones say so. */
   readonly explanation: readonly string[];
 }
 
 /** Options of {@link checkTransactions}. */
 export interface TransactionOptions {
   /**
-   * Isolation level that the history must satisfy.
+   * Isolation level that the history must satisfy. The weaker levels ignore the real-time order, so they accept stale
+   * reads, and can report lost writes as mere {@link TransactionVerdict.warnings}.
    *
-   * @defaultValue `'serializable'`
+   * @defaultValue `'strict-serializable'`
    */
   readonly level?: IsolationLevel;
   /**

@@ -20,6 +20,11 @@ export function compareWithBruteForce(level: IsolationLevel, seeds: number): Rec
       const ifValid = transactions.some(({ outcome }) => outcome === 'ok') ? 'ok' : 'unknown';
       assert.equal(verdict, hasExecution(transactions, level) ? ifValid : 'illegal');
       for (const anomaly of anomalies) if (anomaly.cycle.length > 0) verifyCycle(anomaly, transactions);
+      if (level === 'strict-serializable') {
+        for (const { explanation } of anomalies) {
+          assert.equal(explanation.at(-1)!.startsWith('Only strict'), hasExecution(transactions, 'serializable'));
+        }
+      }
       for (const name of [verdict, ...anomalies.map((each) => each.name)]) seen[name] = (seen[name] ?? 0) + 1;
     } catch (cause) {
       throw new Error(`replay: checkTransactions(randomTransactions(${seed}).history, { level: '${level}' })`, {

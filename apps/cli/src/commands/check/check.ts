@@ -72,7 +72,7 @@ const checkCommand: CommandSpec<Options> = {
   operands: [['<files...>', 'histories; - for stdin']],
   options: [
     new Option('--model <name>', 'the model to check against').choices(MODEL_NAMES).default('kv'),
-    new Option('--level <name>', 'the isolation level for list-append (default serializable)').choices(
+    new Option('--level <name>', 'the isolation level for list-append (default strict-serializable)').choices(
       ISOLATION_LEVELS,
     ),
     new Option('--initial <value>', 'the initial value of every key, as JSON or a plain string (default null)'),
@@ -147,7 +147,7 @@ function checkOptions({ model, level, initial, independent }: Options): void {
 }
 
 async function checkFile(context: Context, source: Source, options: Options): Promise<Report> {
-  const { level = 'serializable', independent, steps = DEFAULT_STEPS, explainSteps = EXPLAIN_STEPS } = options;
+  const { level = 'strict-serializable', independent, steps = DEFAULT_STEPS, explainSteps = EXPLAIN_STEPS } = options;
   const { name } = source;
   const hasTransactions = options.model === LIST_APPEND;
   let history: readonly FileEvent[] = [];
