@@ -1,7 +1,7 @@
 /** Every kind of body goes through the router of the guide "Load balancer", while the key's backend fails. */
 import { getEventListeners, once } from 'node:events';
 import { createReadStream, openAsBlob, writeFileSync } from 'node:fs';
-import { createServer, get, type RequestListener, request, type ServerResponse } from 'node:http';
+import { get, request, type ServerResponse } from 'node:http';
 import { connect, createServer as createHttp2Server } from 'node:http2';
 import { join } from 'node:path';
 import { PassThrough, Readable, Stream } from 'node:stream';
@@ -11,6 +11,7 @@ import { newFolder } from '@dsys/machine-kit';
 import { FormData } from 'undici';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { openRouter } from '../hash-ring/load-balancer/router.js';
+import { describeEachScheme, PLAIN } from './http-backends.js';
 
 const KEY = 'session-42';
 const EVENTUALLY = { timeout: 20_000 };
@@ -19,13 +20,7 @@ const TEXT = Array.from({ length: 10_000 }, (_, i) => `€${String(i).padStart(5
 const BYTES = Buffer.from(TEXT);
 const CHUNK_BYTES = 1_250;
 
-async function serve(listener?: RequestListener) {
-  const server = createServer(listener);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const stop = () => server.close().closeAllConnections();
-  onTestFinished(stop);
-  return { server, url: `http://127.0.0.1:${server.address().port}`, stop };
-}
+const { serve } = PLAIN;
 
 /** Starts a request, and returns both of its ends. The browser has not yet ended it. */
 async function startUpload(method: string, headers: object = {}) {
@@ -139,11 +134,11 @@ async function payloadOf(request): Promise<string> {
 type Fault = 'none' | 'stopped' | 'resets';
 
 /** Starts three backends and a router. By default, no call times out, however slow the machine is. */
-async function setUp(options = {}) {
+async function setUp(options = {}, kind = PLAIN) {
   const arrived: string[] = [];
   let faulty: string | undefined;
   async function startBackend(id: string) {
-    const backend = await serve(async (request, response) => {
+    const backend = await kind.serve(async (request, response) => {
       // Without an idle connection, the router must connect to a stopped backend.
       if (request.url === '/health') return void response.setHeader('connection', 'close').end();
       if (id === faulty) return void request.socket.destroy();
@@ -194,30 +189,32 @@ const refused = (message: string) => ({
   arrived: [],
 });
 
-describe.each<[string, Fault, boolean]>([
-  ['POST', 'none', true],
-  ['GET', 'stopped', true],
-  ['POST', 'stopped', true],
-  ['DELETE', 'stopped', true],
-  ['GET', 'resets', true],
-  // The backend may have acted on these.
-  ['POST', 'resets', false],
-  ['PUT', 'resets', false],
-])("a %s, with the owner's fault %s", (method, fault, isDelivered) => {
-  async function sendKind(create: (method: string) => unknown) {
-    const { inject, send } = await setUp();
-    const body = await create(method);
-    inject(fault);
-    return send(method, body);
-  }
-  const result = isDelivered ? 'arrives once and unchanged' : 'is not sent again';
+describeEachScheme((backends) => {
+  describe.each<[string, Fault, boolean]>([
+    ['POST', 'none', true],
+    ['GET', 'stopped', true],
+    ['POST', 'stopped', true],
+    ['DELETE', 'stopped', true],
+    ['GET', 'resets', true],
+    // The backend may have acted on these.
+    ['POST', 'resets', false],
+    ['PUT', 'resets', false],
+  ])("a %s, with the owner's fault %s", (method, fault, isDelivered) => {
+    async function sendKind(create: (method: string) => unknown) {
+      const { inject, send } = await setUp({}, backends);
+      const body = await create(method);
+      inject(fault);
+      return send(method, body);
+    }
+    const result = isDelivered ? 'arrives once and unchanged' : 'is not sent again';
 
-  test.each(Object.entries(EMPTY))(`and %s, ${result}`, async (_, create) => {
-    expect(await sendKind(create)).toEqual(isDelivered ? { outcome: 200, arrived: [''] } : FAILED);
-  });
+    test.each(Object.entries(EMPTY))(`and %s, ${result}`, async (_, create) => {
+      expect(await sendKind(create)).toEqual(isDelivered ? { outcome: 200, arrived: [''] } : FAILED);
+    });
 
-  test.each(Object.entries({ ...IN_MEMORY, ...STREAMED }))(`and %s, ${result}`, async (_, create) => {
-    expect(await sendKind(create)).toEqual(isDelivered ? DELIVERED : FAILED);
+    test.each(Object.entries({ ...IN_MEMORY, ...STREAMED }))(`and %s, ${result}`, async (_, create) => {
+      expect(await sendKind(create)).toEqual(isDelivered ? DELIVERED : FAILED);
+    });
   });
 });
 
