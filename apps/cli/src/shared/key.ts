@@ -23,32 +23,46 @@ export const keyTypeOption = (): Option =>
     .choices(['text', 'bytes', 'integer', 'hex'])
     .default('text');
 
-/** Reads a key from its text on the command line or in a file. */
+/** Reads a key from its text on the command line or in a file. Throws an input error if it is not of the type. */
 export function keyOf(text: Uint8Array, type: KeyType, where: () => string): KeyValue {
-  if (isVerbatim(type)) return text;
+  const key = parseKey(text, type);
+  if (key !== undefined) return key;
 
-  const written = Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1').trim();
   if (type === 'hex') {
-    if (written.length % 2 === 0 && /^[0-9a-f]*$/i.test(written)) return Buffer.from(written, 'hex');
     throw inputError(
       `${where()}: ${showBytes(text)} is not hexadecimal`,
       'With --key-type hex, a key has pairs of digits 0-9a-f.',
     );
   }
 
-  if (!/^[+-]?\d{1,20}$/.test(written)) {
-    throw inputError(
-      `${where()}: ${showBytes(text)} is not an integer`,
-      'With --key-type integer, a key has decimal digits. For text, leave the option out.',
-    );
-  }
-
-  const value = BigInt(written);
-  if (value < -(2n ** 63n) || value >= 2n ** 64n) {
+  const written = trimmed(text);
+  if (INTEGER.test(written)) {
     throw inputError(`${where()}: ${written} does not fit 64 bits`, 'Integers are -2^63 to 2^64 - 1.');
   }
-  return value;
+  throw inputError(
+    `${where()}: ${showBytes(text)} is not an integer`,
+    'With --key-type integer, a key has decimal digits. For text, leave the option out.',
+  );
 }
+
+/** Like `keyOf`, but returns undefined if the text is not a key of the type. */
+export function parseKey(text: Uint8Array, type: KeyType): KeyValue | undefined {
+  if (isVerbatim(type)) return text;
+
+  const written = trimmed(text);
+  if (type === 'hex') {
+    return written.length % 2 === 0 && /^[0-9a-f]*$/i.test(written) ? Buffer.from(written, 'hex') : undefined;
+  }
+
+  if (!INTEGER.test(written)) return undefined;
+  const value = BigInt(written);
+  return value >= -(2n ** 63n) && value < 2n ** 64n ? value : undefined;
+}
+
+const INTEGER = /^[+-]?\d{1,20}$/;
+
+const trimmed = (text: Uint8Array): string =>
+  Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString('latin1').trim();
 
 /**
  * Formats a key as UTF-8 text, truncated if it is long. Control characters are escaped so that the terminal does not
