@@ -196,7 +196,8 @@ test.each([
 );
 
 test.each([
-  'id,weight\n# N/A,1\n#old,2\n#REFRESH!\na,1\n',
+  'id,weight\n# N/A,1\n# old,2\na,1\n',
+  '#REFRESH!\n#old,2\na,1\n',
   'id,weight\n#N/A rows were removed\na,1\n',
   '#N/A means unknown\na\n',
   '#REF!,\nid,weight\na,1\n',

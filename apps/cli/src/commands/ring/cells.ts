@@ -49,6 +49,21 @@ export function rowsOf(lines: readonly WrittenLine[], isHeader: IsHeader, fail: 
   return pastedCells(lines, isHeader, fail) ?? (isCsv(lines) ? cellsOf(lines, fail) : wordsOf(lines));
 }
 
+/** Returns the separator that the first lines of a table declare or use, or undefined if it has spaces between cells. */
+export function separatorOf(lines: readonly WrittenLine[], isHeader: IsHeader, fail: Fail): string | undefined {
+  const first = lines[0]!;
+  if (hasPastedHeader(lines, isHeader)) return '\t';
+  return isCsv([first]) ? (declaredSeparator(first, fail) ?? defaultSeparator(first)) : undefined;
+}
+
+const defaultSeparator = (first: WrittenLine | undefined): string => (first?.text.includes(';') ? ';' : ',');
+
+function hasPastedHeader(lines: readonly WrittenLine[], isHeader: IsHeader): boolean {
+  const titles = lines[0]?.text.split('\t') ?? [];
+  const names = titles.map((title) => title.replaceAll('"', '').trim());
+  return isHeader(names) && !titles.includes('');
+}
+
 const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
   lines.map((line) => {
     const text = line.text.replace(/^[-*]\s+/, '');
@@ -61,9 +76,7 @@ const wordsOf = (lines: readonly WrittenLine[]): Row[] =>
  * a header with single tabs between its cells.
  */
 function pastedCells(lines: readonly WrittenLine[], isHeader: IsHeader, fail: Fail): Row[] | undefined {
-  const titles = lines[0]?.text.split('\t') ?? [];
-  const names = titles.map((title) => title.replaceAll('"', '').trim());
-  if (!isHeader(names) || titles.includes('')) return undefined;
+  if (!hasPastedHeader(lines, isHeader)) return undefined;
 
   // A row with spaces in place of tabs was typed, not pasted.
   if (lines.slice(1).some(({ text }) => text.includes(' ') && !text.includes('\t'))) return undefined;
@@ -96,7 +109,7 @@ function declaredSeparator(line: WrittenLine, fail: Fail): string | undefined {
 function cellsOf(lines: readonly WrittenLine[], fail: Fail, knownDelimiter?: string): Row[] {
   const separator = declaredSeparator(lines[0]!, fail);
   const written = separator === undefined ? lines : lines.slice(1);
-  const delimiter = knownDelimiter ?? separator ?? (written[0]?.text.includes(';') ? ';' : ',');
+  const delimiter = knownDelimiter ?? separator ?? defaultSeparator(written[0]);
   // Between tabs, an indentation is an empty cell.
   const body =
     delimiter === '\t' ? written.map((line) => ({ ...line, text: (line.indent ?? '') + line.text })) : written;

@@ -74,7 +74,6 @@ export const isPastedHeader = (cells: readonly string[], namesOf: NamesOf): bool
 
 /** Returns the columns if this row names them; undefined if it is a node. */
 export function headOf({ where, cells }: Row, names: readonly string[], fail: Fail): Head | undefined {
-  const columns = names.map((name) => (isColumn(name) ? COLUMNS[name] : undefined));
   if (names.length === 0) return undefined;
   if (cells.length === 1) {
     throw fail(
@@ -92,6 +91,12 @@ export function headOf({ where, cells }: Row, names: readonly string[], fail: Fa
   }
 
   checkNoneIgnored({ where, cells }, names, fail);
+  return columnsOf(names);
+}
+
+/** Returns the meaning of each of a header's lowercase names. */
+export function columnsOf(names: readonly string[]): Head {
+  const columns = names.map((name) => (isColumn(name) ? COLUMNS[name] : undefined));
   return withHostForPort(columns, names);
 }
 

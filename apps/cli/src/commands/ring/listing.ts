@@ -89,7 +89,7 @@ export class Listing {
       const remedy =
         odd === '|'
           ? 'To separate columns with it, add the first line sep=|.'
-          : 'Write one node per line, or a,b=2,c. Put # before a title.';
+          : 'Write one node per line, or a list such as a=2,b,c. Put # before a title.';
       throw this.#fail(
         `${where}: the id "${showText(node.id)}" ${problem}`,
         `${remedy} If the id is correct, write it as JSON: [${JSON.stringify(node.id)}].`,
