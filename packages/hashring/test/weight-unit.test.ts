@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { nginx } from '../src/compat/index.js';
 import { Ring, RingManager } from '../src/index.js';
 import { Ring as Lean } from '../src/ring/lean.js';
@@ -50,4 +50,52 @@ test('a ring with unbalanced weights can keep its placement, and opens from its 
 
 test('large weights that balance the ring need no weightUnit', () => {
   expect(Ring.of(servers(4, 20)).ownership().maxOverMean).toBeLessThan(1.1);
+});
+
+test('the text of a refusal is fixed, because replicated commands throw it', () => {
+  expect(() => Ring.of(servers(50, 0.02))).toThrow(
+    /^the scale of the weights gives a node \d\.\d\d times its fair share\. Set weightUnit to a typical weight, such as 0\.02, in every process\. That moves keys, so if data is already placed, set it to 1\.$/,
+  );
+});
+
+describe('a change that unbalances a ring', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  beforeEach(() => void warn.mockClear());
+
+  /** Each of these has one point. */
+  const [first, , second, third] = servers(4, 0.001);
+  const WARNING = [expect.stringMatching(/^Ring: after this change, .* Set weightUnit to a typical weight/)];
+
+  test.each<[string, (ring: Ring) => Ring]>([
+    ['with', (ring) => ring.with(second!)],
+    ['apply', (ring) => ring.apply({ add: [second!] })],
+    ['RingManager.add', (ring) => new RingManager(ring).add(second!)],
+    ['RingManager.replaceAll', (ring) => new RingManager(ring).replaceAll([first!, second!])],
+    ['with, after a harmless change', (ring) => ring.reweight(first!.id, 0.0011).with(second!)],
+    ['with, after storage', (ring) => Ring.from(ring.toBytes()).with(second!)],
+  ])('%s warns once, and keeps the placement', (_, grow) => {
+    const grown = grow(Ring.of([first!]));
+    expect(warn.mock.calls).toEqual([WARNING]);
+    expect(sharesOf(grown)).toEqual(sharesOf(Ring.of([first!, second!], { weightUnit: 1 })));
+
+    grown.with(third!).without(third!.id).without(second!.id).with(second!);
+    expect(warn).toHaveBeenCalledOnce();
+  });
+
+  test('the lean ring warns once, even if the change is repeated', () => {
+    const ring = Lean.of([first!]);
+    ring.with(second!);
+    ring.with(second!);
+    expect(warn.mock.calls).toEqual([WARNING]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['a preview', () => Ring.of([first!]).preview({ add: [second!] })],
+    ['a weightUnit of 1', () => new RingManager(Ring.of([first!], { weightUnit: 1 })).replaceAll([first!, second!])],
+    ['a stored weightUnit', () => Ring.from(Ring.of([first!], { weightUnit: 2 }).toBytes()).with(second!)],
+    ['a stored imbalance', () => Ring.from(Ring.of([first!, second!], { weightUnit: 1 }).toBytes()).with(third!)],
+  ])('%s gives no warning', (_, run) => {
+    run();
+    expect(warn).not.toHaveBeenCalled();
+  });
 });
