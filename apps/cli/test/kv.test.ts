@@ -233,6 +233,7 @@ describe('serve', () => {
 
   test.each([
     ['--members n1', 2, 'not of the form ID=HOST:PORT'],
+    ['--members n1', 2, 'as n1=10.0.0.1:2380, with commas between them.'],
     ['--members n1=PEER,n2=127.0.0.1:2n3=127.0.0.1:3', 2, 'Put a comma between the members'],
     ['--members n1=PEER,n2=127.0.0.1:2;n3=127.0.0.1:3', 2, 'Put a comma between the members'],
     ['--members n1=PEER n2=127.0.0.1:2', 2, 'too many arguments'],

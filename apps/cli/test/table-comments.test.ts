@@ -19,6 +19,8 @@ test.each([
   ['id,weight,zone\na,2 # old,east\n', 2, '2 # old', 'zone'],
   ['server,rack,port\na,rack #3,80\n', 2, 'rack #3', 'port'],
   ['Our servers,,\nid,rack,weight\na,rack #3,2\n', 3, 'rack #3', 'weight'],
+  ['id,notes,weight\na,"first\nrack #3",2\n', 3, 'rack #3', 'id'],
+  ['id,notes,weight\na,"first\nlast",2\nb,rack #3,2\n', 4, 'rack #3', 'weight'],
   ['rack,id\n7,a\n#3,b\n', 3, '#3', 'id'],
   ['rack,id\n#3,a\n#4,b\n', 2, '#3', 'id'],
   ['rack,id\n7,a\n# 3,b\n', 3, '# 3', 'id'],
@@ -54,6 +56,7 @@ test.each([
   '# id,weight,zone\n#b,1,west\na,2,east #3\n',
   '#\tid\tweight\tzone\na\t2\teast\n',
   'id weight zone # the port is 80\na 2 east\n',
+  'id,notes,weight,zone\na,"first\nrack #3\n#4\nlast",2,east\n',
   '#b 1 west\na 2 east # server, name\n',
 ])('the list %j has one node, with its weight and zone', async (list) => {
   const { out, err } = await read(list);

@@ -269,7 +269,7 @@ function addressesOf(items: readonly string[]): Record<string, string> {
     if (id === undefined || address === undefined) {
       throw usageError(
         `${showAddress(item)} is not of the form ID=HOST:PORT`,
-        'Write --members n1=10.0.0.1:2380,n2=….',
+        'Write each member as n1=10.0.0.1:2380, with commas between them.',
       );
     }
     if (addresses.has(id)) throw usageError(`--members lists ${showText(id)} twice`);

@@ -61,8 +61,13 @@ export function checkComments(
   }
   if (head.length < 2) return;
 
+  let isInQuotes = false;
   for (const line of all.slice(start + 1)) {
-    const hidden = hiddenCellOf(line, head, separator);
+    // Within a quoted cell of several lines, a comment only shortens a note, unless it hides the closing quote.
+    const isNote = isInQuotes && !wholeText(line).includes('"');
+    if (!line.text.startsWith('#') && line.text.split('"').length % 2 === 0) isInQuotes = !isInQuotes;
+
+    const hidden = isNote ? undefined : hiddenCellOf(line, head, separator);
     if (hidden === undefined) continue;
 
     checkNotErrorValue(hidden.column, line.where, hidden.cell, fail);
