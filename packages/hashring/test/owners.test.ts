@@ -16,7 +16,7 @@ const idsOf = (nodes: readonly RingNodeObject[]): string => nodes.map(({ id }) =
 const zoneOf = (node: RingNodeObject): string => node.zone ?? '';
 
 describe.each(dialects)('the preference list, owner $search', (dialect) => {
-  const options = { dialect, pointsPerNode: 8 };
+  const options = { dialect, pointsPerNode: 8, weightUnit: 1 };
   const anyRing = (min: number, max: number) => nodesOf(min, max).map((nodes) => Ring.of(nodes, options));
 
   test('starts with the owner and has min(n, size) distinct nodes', async () => {
