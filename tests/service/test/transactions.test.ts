@@ -2,6 +2,7 @@
 import { BloomFilter } from '@dsys/bloom';
 import { ManualClock } from '@dsys/core/driver';
 import { original } from '@dsys/core/service';
+import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
@@ -123,6 +124,18 @@ describe.each(Object.keys(PROTOCOLS))('on %s', (protocol) => {
     for (const name of ['slow', 'slow']) await run(db.call[name]());
     expect(scans()).toHaveLength(1);
   });
+});
+
+test.each(['Raft', 'Multi-Paxos'])('on %s, a new cluster with types undoes its very first call', async (protocol) => {
+  const clock = new ManualClock(1_000_000);
+  const { run } = virtualTime(clock, []);
+  const cluster = await run(PROTOCOLS[protocol]({ ...PAYMENTS, clock }));
+  onTestFinished(() => run(cluster.close()));
+  const { call } = cluster.member('n1');
+
+  expect(cluster.member('n1').status().formatLevel.active).toBe(FORMAT_LEVEL);
+  await expect(run(call.pay('a', 30))).rejects.toThrow('overdrawn');
+  expect(await run(call.pay('a', 0))).toBe('paid');
 });
 
 function stamp(this: { now: number }) {

@@ -11,9 +11,10 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
-import { FIRST_FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../replicated/format-level.js';
+import { MIN_FORMAT_LEVEL } from '../../replicated/format-level.js';
 import { memberIn } from '../../replicated/registry.js';
 import type { LevelReply } from '../../replicated/wire-format.js';
+import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
 import { type Answer, askAll, mergePeers, type Sender } from '../cluster/peer-queries.js';
 import type { WaitLog } from '../cluster/wait-log.js';
 import { deadlineIn, pause, withSignal } from '../deadline.js';
@@ -110,7 +111,8 @@ export class FormatFloor {
    */
   private targetLevel(answers: ReadonlyMap<NodeId, Answer>): number {
     const { registry, settings } = this.context;
-    if (registry().formatLevel > FIRST_FORMAT_LEVEL) return MIN_FORMAT_LEVEL;
+    // The entry that creates a state with registered types sets the level that those need.
+    if (registry().formatLevel > FULL_VALUES_LEVEL) return MIN_FORMAT_LEVEL;
 
     const supported = [...answers.values()].flatMap((answer) => (answer.type === 'level' ? [answer.supported] : []));
     return Math.max(MIN_FORMAT_LEVEL, Math.min(this.foundersLevel, settings.maxFormatLevel, ...supported));
