@@ -9,6 +9,7 @@ import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 const IDS = ['n1', 'n2', 'n3'];
 const FIRST = { state: { count: 0, cache: ['x'] }, commands: { add: (state) => ++state.count } };
 const CLEARING = { ...FIRST, stateVersion: 2, previous: FIRST, migrate: (state) => ({ ...state, cache: [] }) };
+const DECLARING = { ...CLEARING, discards: { 2: ['state.cache'] } };
 
 describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol) => {
   /** Starts released members, and returns them with a function that replaces one. */
@@ -29,24 +30,19 @@ describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol)
     return { members, deploy };
   }
 
-  test('one current member stops it, until its definition declares the loss', async () => {
+  test.each([
+    ['current', 'released'],
+    ['released', 'current'],
+  ] as const)('a member that is %s stops it among %s ones, until it declares the loss too', async (own, other) => {
     const { members, deploy } = await cluster();
-    for (const i of IDS.keys()) await deploy(i, i === 0 ? 'current' : 'released', CLEARING);
+    for (const i of [1, 2]) await deploy(i, other, DECLARING);
+    await deploy(0, own, CLEARING);
     await expect(members[2].activate()).rejects.toThrow('state.cache (emptied)');
     expect(await members[2].call.add()).toBe(1);
 
-    await deploy(0, 'current', { ...CLEARING, discards: { 2: ['state.cache'] } });
+    await deploy(0, own, DECLARING);
     expect(await members[2].activate()).toMatchObject({ stateVersion: 2 });
-    await Promise.all(members.map((member) => member.checkState()));
-  });
-
-  test('a current member starts after released members have activated it', async () => {
-    const { members, deploy } = await cluster();
-    for (const i of IDS.keys()) await deploy(i, 'released', CLEARING);
-    await members[0].activate();
-
-    await deploy(0, 'current', CLEARING);
-    expect(await members[0].read((state) => state)).toEqual({ count: 0, cache: [] });
+    for (const member of members) expect(await member.read((state) => state)).toEqual({ count: 1, cache: [] });
     await Promise.all(members.map((member) => member.checkState()));
   });
 });

@@ -4,16 +4,18 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { restoreReplica } from '@dsys/pbft/driver';
-import { type ClusterFile, checkClusterFile, type PbftMember } from '@dsys/pbft/service';
+import { checkClusterFile, type PbftMember } from '@dsys/pbft/service';
 import { expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis } from './apis.js';
-import { extractCluster, frozenFile } from './archive.js';
+import { extractCluster } from './archive.js';
 import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
 import { SEGMENT_BYTES } from './clusters-0.1.0.js';
+import { Tally } from './clusters-0.12.0.js';
 import { PBFT_VERSION } from './levels.js';
 import { RELEASED_PBFT_VERSION } from './releases.js';
-import { createLog, RollingUpgrade, restartEach, Writes } from './rolling-upgrade.js';
+import { RollingUpgrade, restartEach, Writes } from './rolling-upgrade.js';
+import { prepareUnused, unusedClusterFile } from './unused-pbft.js';
 
 /** Few slots, so that members of both versions must agree on many checkpoints. */
 const CHECKPOINT_SLOTS = 8;
@@ -29,24 +31,20 @@ const PLAN = [
 ];
 
 const LIST = {
-  state: { items: [] as string[], failures: 0 },
+  types: { tally: Tally },
+  state: { items: [] as string[], failures: 0, tally: new Tally() },
   commands: {
     add: ({ items }: { items: string[] }, item: string) => items.push(item),
     parse: (_: unknown, text: string) => JSON.parse(text),
-    fail(state: { failures: number }, reason: string): never {
+    /** The format version decides whether the tally keeps its change, so members must switch at the same request. */
+    fail(state: { failures: number; tally: Tally }, reason: string): never {
       state.failures++;
+      state.tally.count++;
       throw new Error(reason);
     },
   },
   queries: { list: ({ items }: { items: string[] }) => items },
 };
-
-/** The frozen output of `dsys pbft init`, with other addresses. */
-function clusterFile(addresses: Readonly<Record<string, string>>): ClusterFile {
-  const file = JSON.parse(`${frozenFile('0.5.0', 'pbft-unused/cluster.json')}`) as ClusterFile;
-  const replicas = file.replicas.map((replica) => ({ ...replica, address: addresses[replica.id]! }));
-  return { ...file, replicas, checkpointSlots: CHECKPOINT_SLOTS };
-}
 
 async function backupOf({ node }: PbftMember) {
   const backup = await node.backup();
@@ -57,7 +55,7 @@ async function backupOf({ node }: PbftMember) {
 /** Restores a backup into current members, and reads it with a client of the release. */
 async function restore({ restoredFrom, bytes }: Awaited<ReturnType<typeof backupOf>>, folder: string) {
   await extractCluster('0.5.0', 'pbft-unused', folder);
-  const file = { ...clusterFile(await freeAddresses(FOUR)), name: 'restored', restoredFrom };
+  const file = { ...unusedClusterFile(await freeAddresses(FOUR), CHECKPOINT_SLOTS), name: 'restored', restoredFrom };
   const common = (name: string) => ({ cluster: file, dir: join(folder, name), log() {} });
   const start = async (id: string) => {
     const storage = await apis.current.openLog(join(folder, id, 'log'), { segmentBytes: SEGMENT_BYTES });
@@ -81,16 +79,13 @@ test('an upgrade, a rollback and a rise of the format version lose and repeat no
   const writes = new Writes();
   const cluster = await RollingUpgrade.start(PLAN, {
     ids: FOUR,
-    async prepare(folder) {
-      await extractCluster('0.5.0', 'pbft-unused', folder);
-      for (const id of FOUR) await createLog('released', join(folder, id, 'log'));
-    },
+    prepare: prepareUnused,
     start: ({ version, isHeld }, { members, dir, log }) =>
       apis[version].replicateOnPbft({
         ...LIST,
         ...(isHeld && { maxFormatVersion: FORMAT_VERSIONS.released }),
         accept: () => true,
-        cluster: clusterFile(members),
+        cluster: unusedClusterFile(members, CHECKPOINT_SLOTS),
         dir,
         log,
         nodeOptions: { threads: 0 },
@@ -105,7 +100,7 @@ test('an upgrade, a rollback and a rise of the format version lose and repeat no
     ['current', 'bob'],
   ] as const) {
     const client = await apis[version].connectToPbft<typeof LIST>({
-      cluster: clusterFile(cluster.addresses),
+      cluster: unusedClusterFile(cluster.addresses, CHECKPOINT_SLOTS),
       dir: join(cluster.folder, name),
       timeoutMs: NO_TIMEOUT_MS,
       log() {},

@@ -9,12 +9,13 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.js';
 import { apis, type Version } from './apis.js';
 import { frozenFile } from './archive.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
+import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
 import { PROTOCOLS } from './clusters-0.1.0.js';
 import { callEdgeCases, edgeCases } from './clusters-0.12.0.js';
-import { FORMAT_LEVEL } from './levels.js';
-import { LATEST, RELEASED_LEVEL } from './releases.js';
+import { FORMAT_LEVEL, PBFT_VERSION } from './levels.js';
+import { LATEST, RELEASED_LEVEL, RELEASED_PBFT_VERSION } from './releases.js';
 import { createLog } from './rolling-upgrade.js';
+import { prepareUnused, unusedClusterFile } from './unused-pbft.js';
 import { replicateOf } from './upgrade-tests.js';
 
 const outcomesOf = (sample: string): string[] => JSON.parse(`${frozenFile(LATEST, `${sample}/outcomes.json`)}`);
@@ -67,6 +68,19 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     }
   });
 
+  test('a cluster with one founder of the release rises once that is upgraded, and keeps its state', async () => {
+    const { start } = await setUp(THREE);
+    const [n1, n2, released] = await Promise.all([start('n1', 'current'), start('n2', 'current'), start('n3', 'released')]);
+    await callEdgeCases(released.call, true);
+    const contents = await released.query.contents();
+
+    await stopAbruptly(released);
+    const n3 = await start('n3', 'current');
+    await until(() => [n1, n2, n3].every((member) => member.status().formatLevel.active === FORMAT_LEVEL));
+    await n3.checkState();
+    for (const member of [n1, n2, n3]) expect(await member.query.contents(), member.id).toEqual(contents);
+  });
+
   test('the release replays a log that the current code has written at its level', async () => {
     const { start } = await setUp(['n1']);
     const current = await start('n1', 'current', { maxFormatLevel: RELEASED_LEVEL });
@@ -90,5 +104,67 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     // The release may reject its start before it has unlocked the directory.
     await until(() => !existsSync(join(folder, 'n1', 'lock')));
     expect(await (await start('n1', 'current')).query.contents()).toMatchObject({ account: { balance: 1 } });
+  });
+});
+
+describe('PBFT', () => {
+  async function setUp(checkpointSlots: number) {
+    const folder = newFolder('released-transactions-');
+    await prepareUnused(folder);
+
+    const cluster = unusedClusterFile(await freeAddresses(FOUR), checkpointSlots);
+    const own = (name: string) => ({ cluster, dir: join(folder, name), log() {} });
+    function start(id: string, version: Version) {
+      const options = { ...edgeCases(apis[version]), ...own(id), accept: () => true, nodeOptions: { threads: 0 } };
+      return apis[version].replicateOnPbft(options).then(closedLater);
+    }
+    function connect(version: Version) {
+      const options = { definition: edgeCases(apis[version]), ...own('alice'), timeoutMs: NO_TIMEOUT_MS };
+      return apis[version].connectToPbft(options).then(closedLater);
+    }
+    return { connect, start };
+  }
+
+  // With two members of each version, a checkpoint becomes stable only if both versions have the same state.
+  test.each([
+    ['current', 'released'],
+    ['released', 'current'],
+  ] as const)("founders whose primary is %s serve a %s client by the release's rules, and agree", async (own, other) => {
+    const { connect, start } = await setUp(4);
+    const members = await Promise.all(FOUR.map((id, i) => start(id, i % 2 === 0 ? own : other)));
+    const db = await connect(other);
+
+    const expected = failuresIn(outcomesOf(`pbft-edge-cases-version-${RELEASED_PBFT_VERSION}`));
+    // The sample's last outcome is that of a query.
+    expect(failuresIn(await callEdgeCases(db.call, true))).toEqual(expected.slice(0, -1));
+    await db.query.changeInstancesInQuery('in a query');
+
+    const slot = Math.max(...members.map(({ node }) => node.status().executed));
+    await until(async () => {
+      expect(await db.query.contents()).toMatchObject({ account: { balance: 1_201 }, tally: 3 });
+      return members.every(({ node }) => node.status().stable >= slot);
+    });
+    for (const member of members) {
+      expect([member.formatVersion, member.health().live], member.id).toEqual([RELEASED_PBFT_VERSION, true]);
+    }
+  });
+
+  test.each([
+    ['log', 64, `The log has records of version ${PBFT_VERSION} that this release cannot read`],
+    ['checkpoint', 2, `found ${PBFT_VERSION}`],
+  ])('after the rise, the release refuses the %s, and leaves it intact', async (_, checkpointSlots, refusal) => {
+    const { connect, start } = await setUp(checkpointSlots);
+    const members = await Promise.all(FOUR.map((id) => start(id, 'current')));
+    await until(() => members.every(({ formatVersion }) => formatVersion === PBFT_VERSION));
+    const db = await connect('released');
+    for (let i = 0; i < 6; i++) await db.call.deposit(1, false);
+
+    await members[3]!.close();
+    await expect(start('n4', 'released')).rejects.toThrow(refusal);
+
+    // Without n3, a quorum needs n4.
+    await start('n4', 'current');
+    await members[2]!.close();
+    expect(await db.query.contents()).toMatchObject({ account: { balance: 6 } });
   });
 });
