@@ -66,7 +66,7 @@ export function checkPut(
 ): Fields<'put', 'key' | 'value'> {
   if (value !== null) checkValueSize(state, key, value);
 
-  checkOptions('QuorumNode.put', options, PUT_OPTION_NAMES);
+  checkOptions(value === null ? 'QuorumNode.delete' : 'QuorumNode.put', options, PUT_OPTION_NAMES);
   const { context, sloppyQuorum = false, timestampMs = wallNow() } = options;
   if (typeof sloppyQuorum !== 'boolean') throw wrongType('sloppyQuorum', 'true or false', sloppyQuorum);
   if (typeof timestampMs !== 'number') throw wrongType('timestampMs', 'a number', timestampMs);

@@ -67,7 +67,7 @@ export class Member {
     this.admission = new shared.Admission(clock, settings.maxQueuedBytes);
     this.continuations = new shared.CallQueue(this.admission, WINDOW);
     this.calls = new shared.CallQueue(this.admission, { ...WINDOW, isOpen: () => this.continuations.isEmpty });
-    this.updates = new UpdateQueues(this.admission, this.signal);
+    this.updates = new UpdateQueues(this.admission, WINDOW.maxCalls, this.signal);
 
     const { metrics }: Pick<shared.CommonOptions, 'metrics'> = settings.nodeOptions;
     this.metrics = new shared.MetricSet(metrics, { 'dsys.cluster': settings.name, 'dsys.node': settings.id });

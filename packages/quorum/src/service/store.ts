@@ -24,6 +24,9 @@ const PUT_NAMES = [...WRITE_NAMES, 'context'];
 const PAGE_KEYS = 1_000;
 const NOT_LINEARIZABLE =
   'under another rule than linearizable, where concurrent updates would overwrite each other (use a counter, CasRegister from @dsys/paxos, or get and put if the key has one writer)';
+const NEEDS_RESOLVER =
+  'a function, in the options of update or of the store, because concurrent updates on different members become siblings ' +
+  '(a resolver that picks one sibling still loses updates, and equal siblings count as one, so use getCounter for counters)';
 
 /** @param checkAddress - Throws if the network cannot use an address. */
 export function storeOf<V>(
@@ -86,7 +89,12 @@ export function storeOf<V>(
     async update(key, change, options = {}) {
       const call = new Call(member, 'update', key, options, [...GET_NAMES, ...WRITE_NAMES]);
       if (typeof change !== 'function') throw wrongType('change', 'a function', change);
-      if (ruleFor(key) === 'linearizable') throw outOfRange('key', NOT_LINEARIZABLE, key);
+
+      const rule = ruleFor(key);
+      const { resolve = defaultResolver } = options;
+      if (rule === 'linearizable') throw outOfRange('key', NOT_LINEARIZABLE, key);
+      // Waiting for a conflict is not enough: concurrent increments leave equal siblings, which a read reports as one.
+      if (rule === 'siblings' && resolve === undefined) throw wrongType('resolve', NEEDS_RESOLVER, resolve);
 
       // The caller may reuse its object while the call waits.
       const copied = { ...options };

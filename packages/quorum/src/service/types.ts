@@ -29,9 +29,10 @@ export type Resolver<V> = (siblings: V[], key: string) => V | Promise<V>;
 /** How a store replicates keys and resolves conflicts. `n` and the initial `prefixes` must be the same on all nodes, at every start. */
 export interface StoreDefinition<V> extends Pick<QuorumCluster, 'n' | 'prefixes'> {
   /**
-   * The function with which `get` and `update` merge siblings.
+   * The function with which `get` and `update` merge siblings. Under the rule `siblings`, `update` needs one, here or in
+   * its own options.
    *
-   * @defaultValue none: siblings that differ cause `NotApplied` with the code `conflict`
+   * @defaultValue none: if siblings differ, `get` rejects with `NotApplied` and the code `conflict`
    */
   readonly resolve?: Resolver<V>;
 }
@@ -218,12 +219,14 @@ export interface QuorumStore<V = unknown> extends Renewable {
   /**
    * Reads a key, merges its siblings, and replaces them with the result of `change`, which it also returns.
    *
-   * A member runs its updates of one key one at a time. Concurrent updates on different members read the same value. Their
-   * results become siblings, of which equal ones count as one, or overwrite each other under `last-write-wins`. To count,
-   * use {@link getCounter}.
+   * A member runs its updates of one key one at a time. Concurrent updates on different members read the same value. Under
+   * `last-write-wins`, their results overwrite each other. Under `siblings`, they become siblings, which `resolve` must
+   * merge: a resolver that picks one of them loses the other updates. Equal results count as one sibling, so no resolver
+   * can add up increments. To count, use {@link getCounter}.
    *
    * @param change - Called once, with `undefined` if the key does not exist. If it throws, nothing is written. It must not
    * await another update of the same key, which would wait for it.
+   * @throws TypeError if the key's rule is `siblings`, and neither the call nor the store has a `resolve` function.
    * @throws RangeError if the key's rule is `linearizable`.
    */
   update(key: string, change: (value: V | undefined) => V | Promise<V>, options?: StoreUpdateOptions<V>): Promise<V>;

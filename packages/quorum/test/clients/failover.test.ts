@@ -49,6 +49,12 @@ describeWith([OPENSSL], 'over TLS', () => {
   });
 });
 
+test('an unknown option is reported under the name of its method', async () => {
+  const store = mocked(() => UNAVAILABLE);
+  await expect(store.put('k', VALUE, { typo: 1 })).rejects.toThrow('QuorumClient.put');
+  await expect(store.delete('k', { typo: 1 })).rejects.toThrow('QuorumClient.delete');
+});
+
 test('a write on an open connection fails over from a listener that is closing', async () => {
   const n1 = await serve('n1');
   const listener = opened.at(-1);

@@ -33,6 +33,12 @@ async function three(more = {}) {
   return Promise.all(NODES.map(({ id }) => begin(partsOf(id, network, new MemoryDisk(), more))));
 }
 
+test('an unknown option is reported under the name of its method', async () => {
+  const [node] = await three();
+  await expect(node.put('k', bytes('a'), { typo: 1 })).rejects.toThrow('QuorumNode.put');
+  await expect(node.delete('k', { typo: 1 })).rejects.toThrow('QuorumNode.delete');
+});
+
 test('two concurrent writes are both kept as siblings', async () => {
   const [a, b, c] = await three();
   expect(await a.put('cart', bytes('milk'))).toEqual({ outcome: 'stored' });

@@ -175,7 +175,7 @@ describe('bursts', () => {
   });
 
   test('an update may call the store in a burst, and a waiting call has its own copy of the value', async () => {
-    const { member, run } = await virtualCluster({ members: ['n1'], n: 1, prefixes });
+    const { member, run } = await virtualCluster({ members: ['n1'], n: 1, prefixes, resolve: ([first]) => first });
     const db = member('n1');
     const updates = Array.from({ length: 260 }, (_, i) => db.update(`${i}`, async () => (await db.get('k')) ?? i));
     const element = ['before'];
