@@ -33,7 +33,7 @@ export class ManualClock implements Clock {
   private time: number;
   /** Total time for which the machine has been suspended. */
   private suspendedMs = 0;
-  private wakers: Waker[] = [];
+  private readonly wakers = new Set<Waker>();
   private turns: (() => void)[] = [];
 
   /** @param startMs - The initial value of `now()`. */
@@ -54,9 +54,9 @@ export class ManualClock implements Clock {
     checkMs('delayMs', delayMs);
     checkFunction('wake', wake);
     const waker = { atMs: this.time + delayMs, wake };
-    this.wakers.push(waker);
+    this.wakers.add(waker);
     return () => {
-      this.wakers = this.wakers.filter((other) => other !== waker);
+      this.wakers.delete(waker);
     };
   }
 
@@ -70,7 +70,7 @@ export class ManualClock implements Clock {
 
   /** Numbers of pending timers and turns. Both are 0 after everything has been closed. */
   get pending(): { readonly wakers: number; readonly turns: number } {
-    return { wakers: this.wakers.length, turns: this.turns.length };
+    return { wakers: this.wakers.size, turns: this.turns.length };
   }
 
   /** Advances time without running anything, like a process pause or a blocked event loop. */
@@ -87,8 +87,8 @@ export class ManualClock implements Clock {
 
   /** Fires the timers that are due, without running turns. Returns their number. */
   fire(): number {
-    const due = this.wakers.filter(({ atMs }) => atMs <= this.time).sort((a, b) => a.atMs - b.atMs);
-    this.wakers = this.wakers.filter(({ atMs }) => atMs > this.time);
+    const due = [...this.wakers].filter(({ atMs }) => atMs <= this.time).sort((a, b) => a.atMs - b.atMs);
+    for (const waker of due) this.wakers.delete(waker);
     for (const { wake } of due) wake();
     return due.length;
   }
@@ -144,7 +144,9 @@ export class ManualClock implements Clock {
   }
 
   private nextWakeMs(): number {
-    return Math.min(...this.wakers.map(({ atMs }) => atMs));
+    let nextMs = Number.POSITIVE_INFINITY;
+    for (const { atMs } of this.wakers) nextMs = Math.min(nextMs, atMs);
+    return nextMs;
   }
 }
 
