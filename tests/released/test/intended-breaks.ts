@@ -4,4 +4,6 @@
 export const REMOVED_NAMES: readonly RegExp[] = [];
 
 /** The frozen programs that need an upgrade step, by their path in the archive. It is applied when they are unpacked. */
-export const UPGRADE_STEPS: Readonly<Record<string, readonly [before: RegExp, after: string]>> = {};
+export const UPGRADE_STEPS: Readonly<Record<string, readonly [before: RegExp, after: string]>> = {
+  'examples/key-value/profile.ts': [/'rome'\] }/, "'rome'], resolve: ([first]) => first! }"],
+};
