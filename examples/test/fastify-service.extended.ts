@@ -133,9 +133,9 @@ test('through restarts and kill -9, every claimed tick completes and no runs ove
   await system.recover();
   await runPast(killed.scheduledMs);
 
-  const claimed = (await historyOf<{ startMs: number }>('invoices/last-tick')).map(({ startMs }) => startMs);
+  const claimed = (await historyOf<{ startMs: number }>('jobs/invoices/last-tick')).map(({ startMs }) => startMs);
   await runPast(claimed.at(-1)!);
-  const records = await historyOf<RunRecord>('invoices/.last-run');
+  const records = await historyOf<RunRecord>('jobs/invoices/.last-run');
   const runs = billing.calls('invoices');
   const succeeded = records.filter(({ outcome }) => outcome === 'succeeded').map((run) => run.scheduledMs);
   const completed = runs.filter(({ state }) => state === 'completed').map((run) => run.scheduledMs);
@@ -151,5 +151,5 @@ test('through restarts and kill -9, every claimed tick completes and no runs ove
 
 test('elections appear in the pino log, and the job in the metrics', async () => {
   expect(system.log('n1')).toMatch(/^{"level":30,.*"node":"n1".*"msg":"a leader was elected"}$/m);
-  expect(await request('n1', '/metrics')).toMatch(/^dsys_kv_job_last_success_seconds{.*"invoices".*} \d{10}/m);
+  expect(await request('n1', '/metrics')).toMatch(/^dsys_kv_job_last_success_seconds{.*"jobs\/invoices".*} \d{10}/m);
 });

@@ -24,7 +24,7 @@ async function writeReport({ tick, signal, guard }: Run): Promise<void> {
 }
 
 // If an instance dies during a run, the job resumes once its lease has expired.
-const schedule = kv.every('report', 500, writeReport, { ttlSeconds: 3 });
+const schedule = kv.every('jobs/report', 500, writeReport, { ttlSeconds: 3 });
 
 process.once('SIGTERM', async () => {
   await schedule.close();

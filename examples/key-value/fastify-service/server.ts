@@ -49,7 +49,7 @@ app.post('/report', () => reports.withPermit(({ signal }) => callBilling('/repor
 // A tick can be retried, so its time serves as the idempotency key.
 const sendInvoices = ({ scheduledMs, token, signal }: Run) =>
   callBilling(`/invoices/${scheduledMs}?token=${token}&instance=${kv.id}`, signal);
-cron(kv, 'invoices', SCHEDULE, sendInvoices, {
+cron(kv, 'jobs/invoices', SCHEDULE, sendInvoices, {
   timeZone: 'Europe/Berlin',
   maxAttempts: 10,
   runTimeoutMs: 30 * 60_000,

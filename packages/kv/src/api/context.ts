@@ -13,6 +13,7 @@ import type {
 import { KvError } from '../errors.js';
 import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
 import type { PendingWrites } from '../pending-writes.js';
+import type { Crowd } from '../recipes/crowd.js';
 import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
 import type { Registrar } from '../recipes/registrar.js';
 import type { UpdateQueue } from '../recipes/update.js';
@@ -50,6 +51,8 @@ export interface Context {
   readonly updates: Map<string, UpdateQueue>;
   /** The full names of the locks whose own key etcd's permissions hide from this client. */
   readonly unreadableNames: Set<string>;
+  /** The waiters for each lock, election and semaphore that has any. */
+  readonly crowds: Map<string, Crowd>;
   /** The full names of the jobs that have not been stopped. */
   readonly jobNames: Set<string>;
   readonly jobStarts: StartLimiter;

@@ -77,6 +77,7 @@ export class Kv extends KvNamespace {
       multiStep: new shared.CallQueue(settings.admission ?? new shared.Admission(clock), MULTI_STEP_WINDOW),
       updates: new Map(),
       unreadableNames: new Set(),
+      crowds: new Map(),
       jobNames: new Set(),
       jobStarts: new StartLimiter(clock),
       registrars: new Map(),

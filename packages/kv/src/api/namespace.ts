@@ -442,13 +442,13 @@ export class KvNamespace {
    * Runs a job once per period, on at most one of the instances that make this call. Periods are counted from the Unix
    * epoch, so a daily job is due at midnight UTC. The current period's run starts at once if no instance has claimed
    * it. A run holds the lock `name`. By default, periods that pass without a run are skipped, and a failed run is not
-   * repeated.
+   * repeated. A new job does not run if its name is a key, or has data under `name/`.
    *
    * @throws RangeError if this store already has a job with this name. Close that job or abort its signal first.
    * @example
    * ```ts
    * declare const kv: import('@dsys/kv').Kv;
-   * kv.every('daily-report', 86_400_000, async ({ token, signal }) => {
+   * kv.every('jobs/daily-report', 86_400_000, async ({ token, signal }) => {
    *   await fetch(`http://localhost:8000/reports?token=${token}`, { method: 'POST', signal });
    * });
    * ```

@@ -10,7 +10,8 @@ import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './backgrou
 import { checkName, isContender, rangeUnder } from './layout.js';
 import { type LiveView, RangeView } from './live-view.js';
 import { acquire, type LockOptions, type Ownership, ownershipOf } from './lock.js';
-import { findContender, isQueued, type Ticket } from './queue.js';
+import { isQueued } from './place.js';
+import { findContender, type Ticket } from './queue.js';
 
 /** A named election. Candidates become the leader in the order in which they began to campaign. */
 export interface Election {
@@ -64,12 +65,33 @@ function leadershipOf({ backend }: Context, ticket: Ticket): Leadership {
   };
 }
 
-function oldestOf(entries: ReadonlyMap<string, Entry>): Entry | null {
-  let oldest: Entry | null = null;
-  for (const entry of entries.values()) {
-    if (oldest === null || entry.createRevision < oldest.createRevision) oldest = entry;
+/**
+ * Finds the leader in a view of the candidates, without a scan at each change. New candidates are younger than the known
+ * ones, so it sorts again only when all those have left.
+ */
+class Succession {
+  #entries: ReadonlyMap<string, Entry> | null = null;
+  #newestFirst: Entry[] = [];
+
+  leaderIn(entries: ReadonlyMap<string, Entry>): Entry | null {
+    // A view that has listed its keys again has a new map.
+    if (entries !== this.#entries) this.#newestFirst = [];
+    this.#entries = entries;
+
+    for (; this.#newestFirst.length > 0; this.#newestFirst.pop()) {
+      const { key, createRevision } = this.#newestFirst.at(-1)!;
+      const current = entries.get(key);
+      if (current?.createRevision === createRevision) return current;
+    }
+
+    this.#newestFirst = [...entries.values()].sort((a, b) => b.createRevision - a.createRevision);
+    return this.#newestFirst.at(-1) ?? null;
   }
-  return oldest;
+
+  /** An old key becomes a candidate if it is written again with its lease. The leader's own writes change no order. */
+  onEntry({ key, version }: Entry): void {
+    if (version > 1 && key !== this.#newestFirst.at(-1)?.key) this.#newestFirst = [];
+  }
 }
 
 export function electionOf(context: Context, name: string): Election {
@@ -84,12 +106,14 @@ export function electionOf(context: Context, name: string): Election {
       return entryOf((await findContender(name, (request) => context.backend.execute(request, call))).found);
     },
     observe(options = {}) {
+      const succession = new Succession();
       return new RangeView(context, {
         range: rangeUnder(name),
         report: reporterOf(context, 'observe', name, checkNames('observe', options, BACKGROUND_NAMES)),
         signal: options.signal,
         includes: (entry) => isContender(name, entry),
-        summarize: oldestOf,
+        extend: (entry) => succession.onEntry(entry),
+        summarize: (entries) => succession.leaderIn(entries),
         isEqual: (a, b) => a?.modRevision === b?.modRevision,
       });
     },

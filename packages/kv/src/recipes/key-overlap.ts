@@ -1,8 +1,8 @@
 /**
- * Keeps locks, elections and semaphores apart from the application's data. Their keys are under `name/`, where a listing
+ * Keeps locks, elections, semaphores and jobs apart from the application's data. Their keys are under `name/`, where a listing
  * would return them, and where deleting the data would give the lock a second holder.
  *
- * The check needs no additional request. A contender reads the key `name` while it joins the queue, and it is first only
+ * A lock's check needs no additional request. A contender reads the key `name` while it joins the queue, and it is first only
  * once it has read all earlier keys under `name/`. Behind a long queue, the refusal can therefore come after a wait.
  */
 import type { BadOption } from '@dsys/codec';
@@ -33,3 +33,10 @@ export function refuseKeyOverlap(name: string, entries: readonly KeyValue[]): vo
       'If running instances already use this name, keep it and pass { allowKeyOverlap: true }, because locks with different names do not exclude each other.',
   );
 }
+
+/** Returns the refusal of a new job. `name` and `key` include the namespace. */
+export const jobOverlap = (name: string, key: string): KeyOverlap =>
+  new KeyOverlap(
+    `The job ${JSON.stringify(name)} does not run, because its name overlaps the key ${JSON.stringify(key)}, so its records would be listed and deleted with your data. ` +
+      'Choose a name outside your data, such as one that starts with "jobs/", or pass { allowKeyOverlap: true }.',
+  );

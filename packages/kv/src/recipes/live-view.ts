@@ -40,7 +40,7 @@ export interface ViewDefinition<T> {
   readonly listsOnReconnect?: boolean;
   report(error: unknown): void;
   includes(entry: KeyValue): boolean;
-  /** Adds fields to a new entry, before it is frozen. */
+  /** Receives each new entry before it is frozen, and may add fields to it. */
   extend?(entry: Entry): void;
   /** Called before the view applies a deletion that is the only change of its revision. Loops can skip that revision. */
   onSingleDeletion?(key: string): void;

@@ -18,7 +18,8 @@ import { Compacted } from '../errors.js';
 import type { KeyValue, RangeResponse, TxnRequest } from '../model.js';
 import { untilDeleted } from './key-monitor.js';
 import { refusePermanentRecord } from './permanent-record.js';
-import { isRecoverable, withinTtl } from './queue.js';
+import { withinTtl } from './place.js';
+import { isRecoverable } from './queue.js';
 
 interface Settings {
   readonly key: Uint8Array;

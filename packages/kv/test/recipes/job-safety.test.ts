@@ -116,14 +116,14 @@ describe('deleted keys', () => {
 });
 
 describe('warnings', () => {
-  test("a name that overlaps the application's keys is logged once, and a nested recipe is not", async () => {
+  test("a name that overlaps the application's keys is reported once, and a nested recipe is not", async () => {
     const { instance, finish, elapse } = await virtualInstances();
     const { kv, logged } = instance();
     const app = kv.namespace('app/');
     await finish(Promise.all([app.put('cache/home', ''), app.lock('a/b'), app.semaphore('a/s', 1).acquire()]));
     for (const name of ['a', 'cache']) cron(app, name, '0 3 * * *', idle);
     await elapse(200);
-    expect(logged('warn')).toMatchObject([{ job: 'app/cache', key: 'app/cache/home' }]);
+    expect(logged('error')).toMatchObject([{ job: 'app/cache', error: expect.stringContaining('app/cache/home') }]);
   });
 
   test('a tick that exceeds maxLatenessMs is logged at once, and only once', async () => {

@@ -40,7 +40,7 @@ describe('cron', () => {
     setWall('2027-07-01T00:59:45Z');
     const instances = ['a', 'b'].map((name) => deploy(name, '0 3 * * *'));
     await elapse(14_900);
-    expect(instances[0]!.requests).toHaveLength(3);
+    expect(instances[0]!.requests).toHaveLength(5);
     expect(instances[0]!.metricsText()).not.toContain('last_success_seconds{');
     await elapse(1_000);
     const atMs = Date.parse('2027-07-01T01:00Z');

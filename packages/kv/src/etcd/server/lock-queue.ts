@@ -12,7 +12,8 @@ import { Scope } from '../../api/scope.js';
 import { NO_BYTES } from '../../keys.js';
 import type { Comparison, PutRequest, PutResponse, TxnRequest, TxnResponse } from '../../model.js';
 import { contenderKey } from '../../recipes/layout.js';
-import { findPredecessor, type Place, untilFirst, untilLost } from '../../recipes/queue.js';
+import type { Place } from '../../recipes/place.js';
+import { findPredecessor, untilFirst, untilLost } from '../../recipes/queue.js';
 import { etcdError, GrpcError, Status } from '../grpc/index.js';
 
 /** The TTL of the lease that etcd grants to a call without one. A waiter also rechecks its place at this interval. */

@@ -24,6 +24,8 @@ const timetables = /* @__PURE__ */ new Map<string, Timetable>();
  * does not exist, and at its first occurrence if it is repeated. A time with wildcards or steps runs whenever the
  * local clock matches.
  *
+ * A new job does not run if its name is a key, or has data under `name/`.
+ *
  * @param kv - A member, a client or a namespace.
  * @param expression - Minute, hour, day of month, month and day of week, optionally preceded by the second.
  * @throws RangeError if the expression or the time zone is invalid, or the store already has a job with this name.
@@ -32,7 +34,7 @@ const timetables = /* @__PURE__ */ new Map<string, Timetable>();
  * import { cron, type Kv } from '@dsys/kv';
  *
  * declare const kv: Kv;
- * cron(kv, 'invoices', '0 3 * * *', ({ signal }) => fetch('http://localhost:8000/invoices', { signal }), {
+ * cron(kv, 'jobs/invoices', '0 3 * * *', ({ signal }) => fetch('http://localhost:8000/invoices', { signal }), {
  *   timeZone: 'Europe/Berlin',
  *   maxAttempts: 5,
  * });

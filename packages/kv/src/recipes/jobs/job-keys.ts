@@ -9,19 +9,27 @@ import { assert } from '@dsys/codec';
 import { keyOf, textOf } from '../../api/bytes.js';
 import { type Context, isDenied, wallNow } from '../../api/context.js';
 import { LeaseEnded } from '../../api/lease.js';
+import { DEFAULT_PAGE_SIZE, pagesOf } from '../../api/scan.js';
 import type { CallOptions } from '../../backend.js';
-import type { Comparison, KvRequest, PutRequest, RangeResponse, TxnRequest, TxnResponse } from '../../model.js';
-import { firstDataKey } from '../key-overlap.js';
+import type {
+  Comparison,
+  KeyValue,
+  KvRequest,
+  PutRequest,
+  RangeResponse,
+  TxnRequest,
+  TxnResponse,
+} from '../../model.js';
+import { firstDataKey, jobOverlap, type KeyOverlap } from '../key-overlap.js';
 import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.js';
-import { isQueued, type Ticket } from '../queue.js';
+import { isQueued } from '../place.js';
+import type { Ticket } from '../queue.js';
 import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.js';
 import type { RunRecord } from './types.js';
 
 /** A claim that is further in the future than this comes from a wrong clock. */
 export const MAX_SKEW_MS = 60_000;
 const UNCLAIMED = Number.NEGATIVE_INFINITY;
-/** Number of keys under a job's name among which to look for the application's keys. */
-const OVERLAP_SAMPLE = 32;
 
 export interface JobState {
   /** The time of the latest claimed tick, or minus infinity. */
@@ -50,7 +58,6 @@ export class JobKeys {
   #copyKey: Uint8Array | null;
   #lastClaimedMs = UNCLAIMED;
   #contestedMs = UNCLAIMED;
-  #hasWarnedOfOverlap = false;
 
   constructor(context: Context, fullName: string) {
     this.#context = context;
@@ -58,15 +65,28 @@ export class JobKeys {
     this.#copyKey = keyOf('name', CLAIM_COPIES + fullName);
   }
 
+  /**
+   * Returns the refusal of a new job whose name has data, or `null`. A job with any record only gets a warning, because
+   * it has run before, or other instances run it.
+   */
+  async checkOverlap(call: CallOptions): Promise<KeyOverlap | null> {
+    const key = await this.#findDataKey(call);
+    if (key === undefined) return null;
+
+    // The records are read last, because the data may come from a run that another instance has just started.
+    const { records } = await this.#readRecords(call);
+    if (records.every((record) => record === undefined)) return jobOverlap(this.#name, key);
+
+    const message = 'a job shares its prefix with other keys; deleting the prefix aborts its run';
+    this.#context.telemetry.log('warn', message, { job: this.#name, key });
+    return null;
+  }
+
   /** Stores a schedule unless the job already has it. Returns the time since which the job has had it. */
   async register(own: ScheduleRecord, call: CallOptions): Promise<number> {
     const { root } = this.#context;
     const put = this.#put(SCHEDULE, own);
-    const sample = { type: 'range', ...rangeUnder(this.#name), keysOnly: true, limit: OVERLAP_SAMPLE } as const;
-    const { responses } = await root.execute(txn([], [{ type: 'range', key: put.key }, sample]), call);
-    const [schedule, sampled] = responses as [RangeResponse, RangeResponse];
-    this.#warnOfOverlap(firstDataKey(sampled.entries));
-
+    const schedule = await root.execute({ type: 'range', key: put.key }, call);
     const stored = scheduleIn(schedule.entries[0]);
     if (stored?.schedule === own.schedule && stored.sinceMs <= own.sinceMs) return stored.sinceMs;
 
@@ -83,18 +103,8 @@ export class JobKeys {
   }
 
   async read(call: CallOptions): Promise<JobState> {
-    const keys = [SCHEDULE, LAST_TICK, LAST_RUN].map((child) => keyUnder(this.#name, child));
-    if (this.#copyKey !== null) keys.push(this.#copyKey);
-    const response = await this.#execute(
-      txn(
-        [],
-        keys.map((key) => ({ type: 'range', key })),
-      ),
-      call,
-    );
-    if (response === null) return this.read(call);
-
-    const [schedule, ...stored] = response.responses.map((each) => (each as RangeResponse).entries[0]);
+    const { keys, records } = await this.#readRecords(call);
+    const [schedule, ...stored] = records;
     const [lastTick, lastRun, copy] = stored;
     const claim = claimIn(lastTick);
     if (claim === null && lastTick !== undefined) {
@@ -161,12 +171,33 @@ export class JobKeys {
     await this.#context.root.execute(txn(this.#isHeld(ticket), [this.#put(LAST_RUN, run)]), call);
   }
 
-  /** A lock with such a name is refused. A job has no caller to receive the error, and would silently stop running. */
-  #warnOfOverlap(key: string | undefined): void {
-    if (key === undefined || this.#hasWarnedOfOverlap) return;
-    this.#hasWarnedOfOverlap = true;
-    const message = 'a job shares its prefix with other keys; rename it, because deleting the prefix aborts its run';
-    this.#context.telemetry.log('warn', message, { job: this.#name, key });
+  /** Reads the schedule, the claim, the last run and the claim's copy, in this order. */
+  async #readRecords(call: CallOptions): Promise<{ keys: Uint8Array[]; records: (KeyValue | undefined)[] }> {
+    const keys = [SCHEDULE, LAST_TICK, LAST_RUN].map((child) => keyUnder(this.#name, child));
+    if (this.#copyKey !== null) keys.push(this.#copyKey);
+    const reads = keys.map((key) => ({ type: 'range', key }) as const);
+    const response = await this.#execute(txn([], reads), call);
+    if (response === null) return this.#readRecords(call);
+    return { keys, records: response.responses.map((each) => (each as RangeResponse).entries[0]) };
+  }
+
+  /** Returns a key of the application under `name/`, or the key `name` itself. */
+  async #findDataKey(call: CallOptions): Promise<string | undefined> {
+    const { root } = this.#context;
+    const request = { type: 'range', ...rangeUnder(this.#name), keysOnly: true } as const;
+    for await (const { entries } of pagesOf(root, request, DEFAULT_PAGE_SIZE, call)) {
+      const key = firstDataKey(entries);
+      if (key !== undefined) return key;
+    }
+
+    try {
+      const own = await root.execute({ type: 'range', key: keyOf('name', this.#name), keysOnly: true }, call);
+      return firstDataKey(own.entries);
+    } catch (error) {
+      // An etcd user may have access to `name/` alone. The key `name` is then not among its data.
+      if (!isDenied(error)) throw error;
+      return undefined;
+    }
   }
 
   /** Returns the time of a missing claim. Deleting a claim from a wrong clock is the documented way to resume a job. */

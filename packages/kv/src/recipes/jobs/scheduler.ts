@@ -53,13 +53,34 @@ export class Scheduler {
 
   /** Rejects once the schedule has stopped or the store closes. */
   async run(): Promise<never> {
-    const { timetable, report } = this.#settings;
-    const signal = this.#stopping;
+    const { timetable, allowKeyOverlap } = this.#settings;
+    if (!allowKeyOverlap) await this.#untilNoOverlap();
+
     const own = { schedule: timetable.description, sinceMs: this.#sinceMs };
-    const inSlot = <T>(work: (release: () => void) => Promise<T>): Promise<T> =>
-      retry(this.#context, signal, () => this.#context.jobStarts.withSlot(signal, work), report);
-    this.#sinceMs = await inSlot(() => this.#keys.register(own, { signal }));
-    for (;;) await inSlot((release) => this.#step(release));
+    this.#sinceMs = await this.#inSlot(() => this.#keys.register(own, { signal: this.#stopping }));
+    for (;;) await this.#inSlot((release) => this.#step(release));
+  }
+
+  /** Runs `work` in a slot of the `StartLimiter`. It reports each failure, and tries again. */
+  #inSlot<T>(work: (release: () => void) => Promise<T>): Promise<T> {
+    const signal = this.#stopping;
+    return retry(this.#context, signal, () => this.#context.jobStarts.withSlot(signal, work), this.#settings.report);
+  }
+
+  /** Reports at every tick while the job is refused. It writes nothing, because any record would end the refusal. */
+  async #untilNoOverlap(): Promise<void> {
+    const { fullName, timetable, report } = this.#settings;
+    for (;;) {
+      const refusal = await this.#inSlot(() => this.#keys.checkOverlap({ signal: this.#stopping }));
+      if (refusal === null) return;
+      report(refusal, 'job does not run, because its name overlaps data', { job: fullName });
+
+      const nowMs = wallNow(this.#context);
+      const tickMs = timetable.next(nowMs);
+      await this.#sleep(nowMs, tickMs);
+      // The refused ticks do not count as missed.
+      this.#sinceMs = Math.min(tickMs - 1, wallNow(this.#context));
+    }
   }
 
   /** @param release - Releases this job's slot in the `StartLimiter`. */

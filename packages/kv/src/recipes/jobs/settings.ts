@@ -1,6 +1,6 @@
 /** Validates the arguments of a job. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
-import { checkFunction, integerOf, positiveOf } from '../../api/arguments.js';
+import { checkFunction, flagOf, integerOf, positiveOf } from '../../api/arguments.js';
 import type { Context } from '../../api/context.js';
 import { TIMING_NAMES, type Timing, timingOf } from '../../api/lease.js';
 import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../background.js';
@@ -26,6 +26,7 @@ export interface JobSettings extends JobDefinition {
   readonly maxLatenessMs: number;
   readonly runTimeoutMs: number;
   readonly drainMs: number;
+  readonly allowKeyOverlap: boolean;
   readonly signal: AbortSignal | undefined;
   readonly report: Reporter;
 }
@@ -40,6 +41,7 @@ export const JOB_NAMES: OptionNames<EveryOptions> = {
   maxLatenessMs: true,
   runTimeoutMs: true,
   drainMs: true,
+  allowKeyOverlap: true,
 };
 
 export function jobSettingsOf(context: Context, definition: JobDefinition, options: EveryOptions): JobSettings {
@@ -63,6 +65,7 @@ export function jobSettingsOf(context: Context, definition: JobDefinition, optio
     maxLatenessMs: positiveOf('maxLatenessMs', options.maxLatenessMs) ?? Number.POSITIVE_INFINITY,
     runTimeoutMs: positiveOf('runTimeoutMs', options.runTimeoutMs) ?? Number.POSITIVE_INFINITY,
     drainMs: integerOf('drainMs', drainMs, 0),
+    allowKeyOverlap: flagOf('allowKeyOverlap', options.allowKeyOverlap) ?? false,
     signal,
     report: reporterOf(context, recipe, name, options),
   };

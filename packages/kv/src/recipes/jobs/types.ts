@@ -12,6 +12,7 @@ import type { Ownership } from '../lock.js';
  * | --- | --- | --- |
  * | `job run failed` | error | `job`, `outcome`, `attempt`, `maxAttempts`, `token`, `instance`, `error`, `stack` |
  * | `job run is overdue` | error | `job`, `durationMs` |
+ * | `job does not run, because its name overlaps data` | error | `job`, `error` |
  * | `background task failed` | error | `recipe`, `key`, `error` |
  * | `job skipped late ticks` | warn | `job`, `firstSkippedMs`, `maxLatenessMs` |
  * | `restored the deleted keys of a job` | warn | `job` |
@@ -67,6 +68,14 @@ export interface EveryOptions extends LeaseTiming, BackgroundOptions {
    * @defaultValue 0
    */
   readonly drainMs?: number | undefined;
+  /**
+   * Whether a new job may have a name that is itself a key, or that has data under `name/`. Reads of that prefix then
+   * return the job's keys, and deleting it aborts a run. Without this option, such a job does not run, and reports a
+   * `RangeError` at every tick. A job that already has records in the store runs in either case.
+   *
+   * @defaultValue `false`
+   */
+  readonly allowKeyOverlap?: boolean | undefined;
 }
 
 /** Options of {@link cron}. */
