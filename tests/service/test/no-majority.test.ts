@@ -126,6 +126,20 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   });
 });
 
+test('while a voter is down, the members that refuse say that corrected code waits for it', async () => {
+  const s = await withFees([0, 1, 2]);
+  await s.run(s.crash('n2'));
+  await s.add(10);
+  await s.untilRefusing(['n1', 'n3']);
+  await expect(s.run(s.member('n3').query.count())).rejects.toThrow('Corrected code waits for n2, which');
+  expect(s.logs).toContainEqual(expect.stringMatching(/^stopped serving .*Corrected code waits for n2, which/));
+});
+
+test('if all voters have reported, the members that refuse name none that corrected code waits for', async () => {
+  const s = await withThreeStates();
+  expect(s.health('n1').reasons[0]!.detail).not.toContain('Corrected code waits');
+});
+
 test('while a member is down, the others restart, refuse, and serve after a repair', async () => {
   const s = await withFees([0, 1, 2]);
   await s.run(s.crash('n2'));

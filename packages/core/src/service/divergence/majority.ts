@@ -39,6 +39,10 @@ export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Ta
   };
 }
 
+/** Returns the voters that have not reported the latest check. */
+export const silentVoters = ({ checksums }: Registry, node: Pick<ServiceNode, 'status'>): NodeId[] =>
+  (node.status().members?.voters ?? []).map(({ id }) => id).filter((id) => checksums.every((each) => each.id !== id));
+
 export type Verdict =
   /** It equals the majority's state, or the chosen one. */
   | 'agreed'

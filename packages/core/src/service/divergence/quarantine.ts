@@ -28,7 +28,7 @@ import type { Settings } from '../options.js';
 import type { ServiceNode } from '../protocol.js';
 import type { MetricSet } from '../telemetry/metric-set.js';
 import { MARKERS } from './files.js';
-import { differ, tally, type Verdict, verdictOn } from './majority.js';
+import { differ, silentVoters, tally, type Verdict, verdictOn } from './majority.js';
 import { Marker } from './marker.js';
 import { Provenance } from './provenance.js';
 import { EDITED, exclusionRemedy, withoutMajorityRemedy } from './remedies.js';
@@ -433,8 +433,10 @@ export class Quarantine {
   }
 
   private detail(): string {
-    const { id, family, registry } = this.context;
-    if (this.stage === 'undecided') return `${NO_MAJORITY} ${withoutMajorityRemedy(id, registry(), family)}`;
+    const { id, family, node, registry } = this.context;
+    if (this.stage === 'undecided') {
+      return `${NO_MAJORITY} ${withoutMajorityRemedy(id, registry(), family, silentVoters(registry(), node))}`;
+    }
     return `${this.problem} ${exclusionRemedy(this.stage, registry(), family)}`;
   }
 }

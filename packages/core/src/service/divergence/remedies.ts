@@ -20,18 +20,31 @@ export const CANCEL = 'call cancelRepair(), or run the repair command with --can
 export const chooseState = (family: string): string =>
   `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
 
-/** Returns the remedy for a cluster in which no state has a majority. */
-export function withoutMajorityRemedy(id: NodeId, registry: Registry, family: string): string {
+/**
+ * Returns the remedy for a cluster in which no state has a majority.
+ *
+ * @param silent - The voters that have not reported the latest check.
+ */
+export function withoutMajorityRemedy(
+  id: NodeId,
+  registry: Registry,
+  family: string,
+  silent: readonly NodeId[],
+): string {
   const repair = openRepair(registry);
   const choice = `${chooseState(family)}. See the guide "Divergence and repair".`;
   if (repair === null) {
-    const correction =
-      'If a command was edited or is not deterministic, deploy the correction to all members, without waiting until they are ready. ';
+    const correction = `If a command was edited or is not deterministic, deploy the correction to all members, without waiting until they are ready. ${correctionDelay(silent.filter((voter) => voter !== id))}`;
     return `Start any member that is down. ${family === 'kv' ? '' : correction}If there is still no majority, ${choice}`;
   }
   if (repair.waitingFor.includes(id)) return `${awaitedState(repair.from)} If ${repair.from} is lost, ${CANCEL}.`;
   return `The repair from ${repair.from} is still open, so ${CANCEL}. Correct the cause of the new difference, and ${choice}`;
 }
+
+const correctionDelay = (silent: readonly NodeId[]): string =>
+  silent.length === 0
+    ? ''
+    : `Corrected code waits for ${silent.toSorted().join(', ')}, which may be down, because a new version becomes active only once every member has it. Remove a member that is lost. `;
 
 const awaitedState = (from: NodeId): string =>
   `It serves again once it has the state of ${from}, which an operator has chosen.`;
