@@ -30,6 +30,7 @@ export const bankInCents = defineSharded({
     if (balance === 13) throw new Error(`cannot convert ${key}`);
     return { cents: 100 * balance };
   },
+  discards: { 2: ['state.balance'] },
   initial: () => ({ cents: 0 }),
   commands: {
     transfer([from, to], amount: number) {

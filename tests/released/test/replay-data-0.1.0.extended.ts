@@ -51,6 +51,7 @@ describe.each(PROTOCOLS)('replayData on %s', (protocol) => {
       stateVersion: 2,
       previous: deployed,
       migrate: ({ balance }) => [balance],
+      discards: { 2: ['state'] },
       state: [0],
       commands: {},
     });

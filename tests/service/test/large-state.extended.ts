@@ -45,6 +45,30 @@ test('a state of half the heap causes a warning, and is still checked, snapshott
   expect(second.stdout).toBe('250000\n');
 });
 
+test('a migration for which the heap has no room fails, and one that fits is activated', SLOW, async () => {
+  const run = await singleMember();
+  const first = `
+    const resize = (users, size) => {
+      for (let id = users.size; id < size; id++) users.set(id, { id, tags: [id], home: { zip: id } });
+      for (let id = users.size - 1; id >= size; id--) users.delete(id);
+    };
+    const first = { state: new Map(), commands: { resize } };
+    options.checkIntervalMs = 0;`;
+  await run(`${first}
+    const db = await replicate({ ...options, ...first });
+    for (let size = 10_000; size <= 170_000; size += 10_000) await db.call.resize(size);
+    await db.close();`);
+
+  const { stdout } = await run(`${first}
+    const migrate = (users) => new Map([...users].map(([id, user]) => [id, structuredClone(user)]));
+    const db = await replicate({ ...options, ...first, stateVersion: 2, previous: first, migrate, activation: 'manual' });
+    console.log(db.health().warnings.find(({ code }) => code === 'migration-failed').detail);
+    for (let size = 160_000; size >= 70_000; size -= 10_000) await db.call.resize(size);
+    console.log((await db.activate()).stateVersion);
+    await db.close();`);
+  expect(stdout).toMatch(/128 MiB heap has no room.*--max-old-space-size.*\n2\n$/);
+});
+
 test(
   'after kill -9, an edited command is refused in a short report, and the old code keeps the state',
   SLOW,

@@ -65,6 +65,21 @@ test('a loss of data that was stored after the deployment fails the activation, 
   expect([await s.state(), s.warnings()]).toEqual([STORED, []]);
 });
 
+test('a rename that converts its values is held while the old commands continue, until discards lists the old path', async () => {
+  const s = await cluster();
+  const migrate = ({ users, cache }: typeof STORED) => ({ cache, names: users.map((name) => name.toUpperCase()) });
+  const converting = { ...release(migrate), state: { names: [], cache: [] } };
+  await s.deploy(converting, ONE);
+  expect(s.warnings()).toEqual([
+    expect.stringMatching(/state.users \(missing\).*converts its values, list the old path/),
+  ]);
+  expect([await s.remember(), s.health('n1').ready]).toEqual([1, true]);
+
+  await s.deploy({ ...converting, discards: { 2: ['state.users'] } }, ONE);
+  await s.deploy(converting, ONE); // This member replays the activation.
+  expect([await s.state(), s.warnings()]).toEqual([{ names: ['ADA'], cache: ['x'] }, []]);
+});
+
 test('a migration that forgets a new field fails, and its member still starts again', async () => {
   const s = await cluster();
   const next = { ...release((state) => state), state: { ...STORED, limit: 5 } };

@@ -12,6 +12,7 @@ type Deployment = Awaited<ReturnType<typeof deployment>>;
 const withFactor = (factor: number) => ({
   ...currencies,
   migrate: ({ cents }: typeof first.state) => ({ totals: new Map([['EUR', factor * cents]]), migrations: 1 }),
+  discards: { 2: ['state.cents'] },
 });
 const balances = (s: Deployment) => s.run(Promise.all(IDS.map((id) => s.member(id).as(first).query.balance())));
 const stateVersion = async (s: Deployment, via = 'n1') => (await s.release(via)).active.stateVersion;
@@ -75,6 +76,7 @@ test('this.now and this.random() are the same on all members, and in a replay', 
     migrate() {
       return { totals: new Map([['EUR', this.random()]]), migrations: this.now };
     },
+    discards: { 2: ['state.cents'] },
   });
   const s = await deployment('Raft');
   const startMs = s.clock.wallNow();

@@ -29,6 +29,7 @@ const approximate = defineService({
   stateVersion: 2,
   previous: exact,
   migrate: ({ users }) => ({ users: visitorsOf(...users) }),
+  discards: { 2: ['state.users[*]'] },
   state: { users: visitorsOf() },
   commands: { visit: ({ users }, user: string) => void users.add(user) },
   queries: { users: ({ users }) => users },

@@ -48,18 +48,30 @@ test.each([
   await expect(rehearse(raft, to)).rejects.toThrow(message);
 });
 
-test('a new field of the initial value is refused, and another edit warns until a migration stores it', async () => {
+test('an edit of the initial value is refused, until a migration stores it', async () => {
+  const { cluster, db, run, advance, warnings } = await shardedBank({ shards: 1 });
+  const restart = (definition: DefinedSharded) => run(cluster.shard(0).restart('n1', { definition }));
+  await expect(restart(withPoints)).rejects.toThrow('lacks state.points');
+  await expect(restart(withBonus)).rejects.toMatchObject({ name: 'StartupFailed', code: 'initial-changed' });
+
+  // The migration is also the remedy if the earlier function cannot be restored.
+  await restart({ ...withBonus, stateVersion: 2, previous: withBonus, migrate: (old) => old } as DefinedSharded);
+  await advance(3_000);
+  expect([warnings(0), await run(db.at('ada', 'new').balances())]).toEqual([[], [100, 10]]);
+});
+
+test.each([
+  ['the clock', () => Date.now()],
+  ['the year', () => new Date().getFullYear()],
+  ['a coin toss', () => (Math.random() < 0.5 ? 1 : 2)],
+  ['a random ID', () => crypto.randomUUID()],
+])('an initial value that depends on %s only causes a warning', async (_, balance) => {
   const logs: string[] = [];
   const log = (level: string, message: string) => logs.push(`${level} ${message}`);
-  const { cluster, run, advance, warnings } = await shardedBank({ shards: 1, log });
-  await expect(run(cluster.shard(0).restart('n1', { definition: withPoints }))).rejects.toThrow('lacks state.points');
-  await run(cluster.shard(0).restart('n1', { definition: withBonus }));
+  const { cluster, run, warnings } = await shardedBank({ shards: 1, log });
+  await run(cluster.shard(0).restart('n1', { definition: { ...bank, initial: () => ({ balance: balance() }) } }));
   expect(logs.filter((line) => /^warn .*initial\(\).*stateVersion 2/.test(line))).toHaveLength(1);
   expect(warnings(0)).toMatchObject([{ code: 'initial-changed' }]);
-  const definition = { ...withPoints, stateVersion: 2, previous: bank, migrate: (old) => ({ ...old, points: 0 }) };
-  await run(cluster.shard(0).restart('n1', { definition }));
-  await advance(3_000);
-  expect(warnings(0)).toEqual([]);
 });
 
 test("a replay returns a shard's migrated values, and rejects faulty releases", async () => {

@@ -273,6 +273,11 @@ export type StartupFailedCode =
    */
   | 'field-missing'
   /**
+   * A shard's `initial` function was edited, but new keys would still get the stored value. Undo the edit, and deploy the
+   * change with a migration.
+   */
+  | 'initial-changed'
+  /**
    * A member runs a release that is too old to work with this one. Upgrade all members to 0.11.10 first, or stop all
    * members and upgrade them together.
    */

@@ -1,8 +1,6 @@
-import { expect, test } from 'vitest';
-import { CommandRunner } from '../../src/replicated/command-runner.js';
+import { describe, expect, test } from 'vitest';
 import { handlersOf } from '../../src/replicated/definition.js';
-import { migrateCopy } from '../../src/replicated/releases/migration-steps.js';
-import { migrationContext } from '../../src/replicated/releases/migrator.js';
+import { dryRunOf as run } from './dry-run.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
 type Migrate = (state: any) => unknown;
@@ -22,6 +20,9 @@ const ACCOUNTS = new Map([
 ]);
 const BANK = { accounts: ACCOUNTS, audit: ['opened'], price: 5, limits: { daily: 9, size: 1 } };
 const JOBS = { pending: [1, 2].map((id) => ({ id, name: `job ${id}` })), done: [{ id: 0, name: 'first' }] };
+const ADA = { name: 'Ada' };
+const BY_ID = new Map(['ada', 'bob'].map((id) => [id, { id }]));
+const COUNTER = { stored: { next: 4 }, before: { next: 1 } };
 
 const dictionary = (fields: object) => Object.assign(Object.create(null), fields);
 const table = (size: number) => Object.fromEntries(Array.from({ length: size }, (_, i) => [`u${i}`, { n: i }]));
@@ -29,14 +30,6 @@ const without = (state: object, name: string) => Object.fromEntries(Object.entri
 const eachAccount =
   (change: Migrate): Migrate =>
   (state) => ({ ...state, accounts: new Map([...state.accounts].map(([id, each]) => [id, change(each)])) });
-
-function run(definition: object, stored: object): Promise<unknown> {
-  const runner = new CommandRunner(handlersOf(definition), 100);
-  runner.state = stored;
-  const context = migrationContext(0, 0, 'test');
-  const to = runner.handlers.stateVersion;
-  return migrateCopy(runner, { from: 1, to, context, isChecked: true, copiesResults: true });
-}
 
 function dryRun(migrate: Migrate, release: Release = {}): Promise<unknown> {
   const { stored = BANK, before = stored, state = before, commands = {}, discards = [] } = release;
@@ -91,7 +84,7 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
   ],
   [
     'misspells a field that it renames',
-    'state.accounts[*].cents (undefined)',
+    'state.accounts[*].cents (undefined), state.accounts[*].balance (missing)',
     eachAccount(({ balance, ...a }) => ({ ...a, cents: a.ballance })),
   ],
   [
@@ -151,7 +144,7 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
   ['spreads a Map into an object', 'state.accounts (emptied)', (s) => ({ ...s, accounts: { ...s.accounts } })],
   [
     'misspells a collection that it renames',
-    'state.loans (emptied)',
+    'state.loans (missing)',
     (s) => ({ lendings: new Map(s.laons) }),
     { stored: { loans: new Map([[1, { due: 5 }]]) }, before: { loans: new Map() }, after: { lendings: new Map() } },
   ],
@@ -182,6 +175,89 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
     () => ({ a: [], b: ['y'] }),
     { stored: { a: ['x'] } },
   ],
+  ['drops a field of the records', 'state.accounts[*].note (missing)', eachAccount((a) => without(a, 'note'))],
+  [
+    'drops a field that state no longer lists',
+    'state.audit (missing)',
+    (s) => without(s, 'audit'),
+    { state: { price: 0 } },
+  ],
+  ['drops a field that has only null', 'state[*].b (missing)', () => [{ a: 1 }], { stored: [{ a: 1, b: null }] }],
+  [
+    'keeps a field only where it is undefined',
+    'state[*].b (missing)',
+    () => [{}, { b: undefined }],
+    { stored: [{ b: 1 }, { b: undefined }] },
+  ],
+  [
+    'drops a field whose values another one has too',
+    'state[*].isAdmin (missing)',
+    () => [{ isBanned: false }],
+    { stored: [{ isAdmin: false, isBanned: false }] },
+  ],
+  [
+    'renames a field, and converts its values',
+    'state.accounts[*].balance (missing)',
+    eachAccount(({ balance, ...a }) => ({ ...a, cents: 100 * balance })),
+  ],
+  [
+    'renames a collection, and drops a field of its records',
+    'state.a[*].x (missing)',
+    () => ({ b: [{ y: 1 }] }),
+    { stored: { a: [{ x: 1, y: 1 }] }, state: { b: [] } },
+  ],
+  [
+    'replaces bytes by others elsewhere',
+    'state.a (missing)',
+    () => ({ b: Uint8Array.of(2) }),
+    { stored: { a: Uint8Array.of(1) }, state: {} },
+  ],
+  ['drops the keys of a Map', 'state.keys() (missing)', (s) => [...s.values()], { stored: ACCOUNTS, state: [] }],
+  [
+    'drops both the keys and the field that repeats them',
+    'state[*].id (missing)',
+    () => [{ n: 1 }, { n: 1 }],
+    { stored: new Map([...BY_ID].map(([id]) => [id, { id, n: 1 }])), state: [] },
+  ],
+  [
+    'replaces the keys, and drops the field that repeats them',
+    'state[*].id (missing)',
+    () => new Map([1, 2].map((key) => [key, { n: 1 }])),
+    { stored: new Map([...BY_ID].map(([id]) => [id, { id, n: 1 }])) },
+  ],
+  [
+    'makes another field the key, and drops the one that repeats the old key',
+    'state[*].id (missing)',
+    () => new Map([['x', { n: 1 }]]),
+    { stored: new Map([['ada', { id: 'ada', email: 'x', n: 1 }]]) },
+  ],
+  [
+    'drops a field whose values are among the new keys',
+    'state[*].size (missing)',
+    () => new Map([1, 2, 3].map((key) => [key, { n: 0 }])),
+    { stored: [0, 1, 2].map(() => ({ n: 0, size: 2 })), state: new Map() },
+  ],
+  [
+    'sets an object to null',
+    'state.limits.daily (missing), state.limits.size (missing)',
+    (s) => ({ ...s, limits: null }),
+    { state: { limits: null } },
+  ],
+  ['resets a counter', 'state.next (reset)', () => ({ next: 1 }), COUNTER],
+  [
+    'resets a counter to its new default',
+    'state.next (reset)',
+    () => ({ next: 7 }),
+    { ...COUNTER, state: { next: 7 } },
+  ],
+  [
+    'resets a counter to its old default',
+    'state.next (reset)',
+    () => ({ next: 1 }),
+    { ...COUNTER, state: { next: 7 } },
+  ],
+  ['resets a text', 'state.motto (reset)', () => ({ motto: '' }), { stored: { motto: 'x' }, before: { motto: '' } }],
+  ['resets a bigint', 'state.next (reset)', () => ({ next: 0n }), { stored: { next: 5n }, before: { next: 0n } }],
 ];
 
 test.each(LOSSES)(
@@ -199,7 +275,12 @@ test.each(LOSSES)(
 test.each<[string, string, Migrate, Release]>([
   ['forgets a new field', 'state.tags', (s) => s, { state: { tags: [] } }],
   ['sets a new field to undefined', 'state.host', (s) => ({ ...s, host: s.hots }), { state: { host: '' } }],
-  ['forgets one of two renames', 'state.cents', (s) => ({ log: s.audit }), { state: { log: [], cents: 0 } }],
+  [
+    'forgets one of two renames',
+    'state.cents',
+    ({ audit, ...s }) => ({ ...s, log: audit }),
+    { state: { log: [], cents: 0 } },
+  ],
   ['forgets a nested rename', 'state.limits.perDay', (s) => s, { state: { limits: { perDay: 0 } } }],
   ['does not convert a collection', 'the Set state.audit', (s) => s, { state: { audit: new Set() } }],
   [
@@ -236,7 +317,7 @@ function linkedRing(size: number): object {
 test.each<[string, Migrate, Release?]>([
   ['keeps everything', (s) => s],
   ['renames a field', ({ audit, ...s }) => ({ ...s, log: audit }), { state: { ...without(BANK, 'audit'), log: [] } }],
-  ['renames a field of the records', eachAccount(({ balance, ...a }) => ({ ...a, cents: 100 * balance }))],
+  ['renames a field of the records', eachAccount(({ balance, ...a }) => ({ ...a, cents: balance }))],
   [
     'renames a field and adds an optional one',
     eachAccount(({ balance, ...a }) => ({ ...a, cents: balance, email: undefined })),
@@ -246,13 +327,55 @@ test.each<[string, Migrate, Release?]>([
     ({ name }) => ({ first: name[0], last: name[1] }),
     { stored: { name: ['Ada'] }, state: { first: '', last: undefined } },
   ],
-  ['drops a field that state no longer lists', (s) => without(s, 'audit'), { state: without(BANK, 'audit') }],
   [
-    'drops a field and adds an optional one',
-    ({ a }) => ({ a, c: undefined }),
-    { stored: { a: 1, b: 2 }, state: { a: 0, c: undefined } },
+    'copies a field that records may lack',
+    eachAccount(({ balance, note, tags, since }) => ({ balance, note, tags, since })),
   ],
-  ['drops a field and copies one that records may lack', eachAccount(({ balance, note }) => ({ balance, note }))],
+  ['drops a field that has only undefined', () => [{ a: 1 }], { stored: [{ a: 1, b: undefined }] }],
+  ['drops an empty collection', ({ a }) => ({ a }), { stored: { a: 1, b: [] }, state: { a: 0 } }],
+  ['drops a second reference to a record', ({ a }) => ({ a }), { stored: { a: ADA, b: ADA }, state: { a: {} } }],
+  ['drops the field that repeats the key', (s) => new Map([...s.keys()].map((id) => [id, {}])), { stored: BY_ID }],
+  ['drops the keys that a field repeats', (s) => [...s.values()], { stored: BY_ID, state: [] }],
+  [
+    'replaces a number by a record',
+    (s) => ({ ...s, price: { cents: 100 * s.price } }),
+    { state: { price: { cents: 0 } } },
+  ],
+  ['moves bytes', ({ a }) => ({ b: a }), { stored: { a: Uint8Array.of(1) }, state: {} }],
+  ['moves a counter, and resets it', ({ next }) => ({ next: 1, last: next }), COUNTER],
+  ['changes a counter', ({ next }) => ({ next: next + 1 }), COUNTER],
+  ['gives an unchanged number another default', () => ({ next: 7 }), { stored: { next: 1 }, state: { next: 7 } }],
+  ['replaces null by the default', () => ({ next: 1 }), { ...COUNTER, stored: { next: null } }],
+  ['resets a flag', () => ({ isOpen: false }), { stored: { isOpen: true }, before: { isOpen: false } }],
+  ['resets a nested number', () => ({ a: { n: 0 } }), { stored: { a: { n: 5 } }, before: { a: { n: 0 } } }],
+  [
+    'discards a field, and adds an optional one to other records',
+    (s) => without(eachAccount((a) => ({ ...a, email: undefined }))(s) as object, 'audit'),
+    { discards: ['state.audit'] },
+  ],
+  [
+    'discards a field, and adds one that state has as undefined',
+    ({ a }) => ({ a, c: undefined }),
+    { stored: { a: 1, b: 2 }, state: { a: 0, c: undefined }, discards: ['state.b'] },
+  ],
+  [
+    'converts a field into one that some records leave undefined',
+    eachAccount(({ note, ...a }) => ({ ...a, label: note?.toUpperCase() })),
+    { discards: ['state.accounts[*].note'] },
+  ],
+  [
+    'discards one entry of a dictionary',
+    () => ({ settings: { token: undefined, theme: 'dark' } }),
+    {
+      stored: { settings: { token: 'x', theme: 'dark' } },
+      before: { settings: {} },
+      discards: ['state.settings.token'],
+    },
+  ],
+  [
+    'moves a field of the records, and leaves undefined',
+    eachAccount((a) => ({ ...a, balance: undefined, money: { balance: a.balance } })),
+  ],
   [
     'moves the records to another collection',
     (s) => ({ pending: [], done: [...s.done, ...s.pending] }),
@@ -276,7 +399,7 @@ test.each<[string, Migrate, Release?]>([
   ],
   [
     'turns a Map into an array, with an optional field',
-    (s) => [...s.values()].map((a) => ({ ...a, email: undefined })),
+    (s) => [...s].map(([id, a]) => ({ ...a, id, email: undefined })),
     { stored: ACCOUNTS, state: [] },
   ],
   ['turns a dictionary into a Map', (s) => new Map(Object.entries(s)), { stored: table(300), state: new Map() }],
@@ -299,11 +422,7 @@ test.each<[string, Migrate, Release?]>([
   ['sorts records of which some have undefined', (s) => s.reverse(), { stored: [{ note: 1 }, { note: undefined }] }],
   ['empties the list of one record', (s) => [[], s[1]], { stored: [[1], [2]] }],
   ['replaces null by undefined in the records', () => [{ note: undefined }], { stored: [{ note: null }] }],
-  [
-    'sets a number and an object to null',
-    (s) => ({ ...s, price: null, limits: null }),
-    { state: { price: 0, limits: null } },
-  ],
+  ['sets a number to null', (s) => ({ ...s, price: null }), { state: { price: 0 } }],
   ['adds undefined where state has null', (s) => ({ ...s, owner: undefined }), { state: { owner: null } }],
   ['moves a stored NaN', ({ mean }) => ({ average: mean }), { stored: { mean: Number.NaN }, state: { average: 0 } }],
   ['adds the NaN that state has', (s) => ({ ...s, mean: Number.NaN }), { state: { mean: Number.NaN } }],
@@ -333,8 +452,66 @@ test.each([
   expect(outcome).toBe(isCovered);
 });
 
+test.each<[string, string, Migrate, object?]>([
+  [
+    'undefined',
+    'state.accounts[*].cents (undefined)',
+    eachAccount(({ balance, ...a }) => ({ ...a, cents: a.ballance })),
+  ],
+  [
+    'NaN',
+    'state.accounts[*].cents (NaN or invalid)',
+    eachAccount(({ balance, ...a }) => ({ ...a, cents: +a.ballance })),
+  ],
+  [
+    'undefined in a renamed collection',
+    'state.wallets[*].cents (undefined)',
+    ({ accounts, ...s }) => ({
+      ...s,
+      wallets: [...accounts].map(([id, { balance, ...a }]) => ({ ...a, id, cents: a.ballance })),
+    }),
+    { wallets: [] },
+  ],
+])('a rename that gives %s fails, although discards lists the old path', async (_, listed, migrate, state) => {
+  await expect(
+    dryRun(migrate, { discards: ['state.accounts[*].balance'], ...(state && { state }) }),
+  ).rejects.toMatchObject({
+    message: `migrate loses data that discards does not list: ${listed}`,
+  });
+});
+
+describe.each([2, 150, 250, 1_200])('with %i records in an object', (size) => {
+  const stored = { users: table(size), open: 1 };
+  const [declared, undeclared] = [{ users: {}, open: 1 }, { open: 1 }];
+  const removeLast: Migrate = (s) => ({ ...s, users: without(s.users, `u${size - 1}`) });
+  const eachUser =
+    (change: Migrate): Migrate =>
+    (s) => ({ ...s, users: Object.fromEntries(Object.entries(s.users).map(([id, user]) => [id, change(user)])) });
+
+  test('a migration may turn it into a Map, and add an empty list', async () => {
+    const migrate: Migrate = (s) => ({ ...s, users: new Map(Object.entries(s.users)), audit: [] });
+    for (const before of [declared, undeclared]) {
+      await expect(dryRun(migrate, { stored, before, state: { users: new Map(), audit: [] } })).resolves.toBeDefined();
+    }
+  });
+
+  test('a migration may remove a record only if state has the object as {}', async () => {
+    await expect(dryRun(removeLast, { stored, before: declared })).resolves.toBeDefined();
+    await expect(dryRun(removeLast, { stored, before: undeclared })).rejects.toThrow(/: state.users\S+ \(missing\)$/);
+  });
+
+  test('a migration may drop a field of the records only if discards lists it', async () => {
+    const migrate = eachUser(() => ({ isNew: true }));
+    await expect(dryRun(migrate, { stored, before: declared })).rejects.toThrow(/: state.users\[\*\].n \(missing\)$/);
+    for (const before of [declared, undeclared]) {
+      await expect(dryRun(migrate, { stored, before })).rejects.toThrow('(missing)');
+      await expect(dryRun(migrate, { stored, before, discards: ['state.users[*].n'] })).resolves.toBeDefined();
+    }
+  });
+});
+
 test('an error names ten paths, and counts the rest', async () => {
-  await expect(dryRun(() => ({ a: 1 }), { stored: table(12) })).rejects.toThrow(/u9 \(missing\) and 2 more$/);
+  await expect(dryRun(() => ({ a: -1 }), { stored: table(12) })).rejects.toThrow(/u9 \(missing\) and 2 more$/);
 });
 
 const FIRST = { state: { cache: ['x'] }, commands: {} };

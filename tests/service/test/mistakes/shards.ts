@@ -125,10 +125,10 @@ export const SHARD_ROWS = [
     await shard.member('n1').repair({ from: 'n1' });
     expect(await db.at('ada').deposit(1)).toBe(6);
   }),
-  row('the value of initial() is edited', 'warned', async (bench) => {
+  row('the value of initial() is edited', 'refused', async (bench) => {
     await start(bench);
-    await deploy(bench, { ...bankWith(), initial: () => ({ cents: 100 }) });
-    await bench.reported('warned', /new keys still get the old value. Undo the edit/);
+    const definition = { ...bankWith(), initial: () => ({ cents: 100 }) };
+    await bench.deployRefused({ definition }, /would still get the old value. Undo the edit/, bench.cluster.shard(0));
     await deploy(bench, bankWith());
   }),
   row("a migration's error resembles a lack of memory", 'refused', async (bench) => {

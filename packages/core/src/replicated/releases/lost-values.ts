@@ -1,83 +1,134 @@
-/** Finds lost data by comparing the counts of a migration's input and result. */
-import { ITEMS, KEYS, type PathPattern, type Step } from './path-patterns.js';
-import type { Counts, Pattern } from './value-counts.js';
+/** Finds lost data by comparing the counts of a migration's input and result. `migration-check.ts` states the rules. */
+import { HashMultiset, hashOf } from './hash-multiset.js';
+import { unmovedPatterns, type ValuesByPattern } from './moved-values.js';
+import { ITEMS, type PathPattern } from './path-patterns.js';
+import type { Pattern, PatternTree } from './pattern-tree.js';
 
 export interface Loss {
   readonly path: PathPattern;
-  readonly kind: 'missing' | 'undefined' | 'NaN or invalid' | 'emptied';
+  readonly kind: 'missing' | 'emptied' | 'reset' | 'undefined' | 'NaN or invalid';
+  /** On a shard, a key that is affected. */
+  readonly key?: string | undefined;
 }
 
-export function lostValues(patterns: readonly Pattern[]): Loss[] {
-  // Only totals can follow a value that has moved. Keys are left out, because a `Map` may become an array.
-  const values = patterns.filter((pattern) => stepOf(pattern) !== KEYS);
-  const growthOf = (count: keyof Counts, all = patterns): number =>
-    all.reduce((sum, { before, after }) => sum + after[count] - before[count], 0);
-  const hasMoreInvalid = growthOf('invalid') > 0;
+/** A pattern that values have left. They are lost unless they reappear elsewhere. */
+interface Departure {
+  readonly pattern: Pattern;
+  readonly kind: Loss['kind'];
+}
 
-  // After `{ cents: account.ballance }`, a new field is undefined, and the old one is gone without a replacement.
-  const hasMisspeltRename =
-    growthOf('undefined') > 0 &&
-    growthOf('data', values) < 0 &&
-    values.some(({ before, after }) => before.data > 0 && after.data === 0);
+export function lostValues(tree: PatternTree): Loss[] {
+  const departures = departuresBelow(tree.root);
+  const departed: ValuesByPattern = new Map(departures.flatMap(departedValues));
+  const unmoved = unmovedPatterns(tree, departed);
 
-  // After `{ lendings: new Map(state.laons) }`, a new collection is empty, and the old one is gone.
-  const hasEmptySuccessor = values.some(
-    ({ path, before, after }) =>
-      before.data === 0 && after.containers > 0 && after.children === 0 && !path.includes(ITEMS),
-  );
+  // A collection that has moved without one of its fields is reported as that field, so that `discards` can be narrow.
+  const lossesAt = (pattern: Pattern, kind: Loss['kind']): Loss[] => {
+    const sources = pattern.subtree.filter((each) => departed.has(each));
+    const lost = sources.filter((each) => unmoved.has(each));
+    if (lost.length === 0) return kind === 'undefined' && sources.length === 0 ? [lossOf(pattern, kind)] : [];
 
-  const kindOf = (pattern: Pattern): Loss['kind'] | null => {
-    const { before, after } = pattern;
-    const hasLostData = hasFewerData(pattern);
-    if (after.invalid > before.invalid && (hasLostData || hasMoreInvalid)) return 'NaN or invalid';
-    if (after.undefined > before.undefined && (hasLostData || (hasMisspeltRename && before.data === 0))) {
-      return 'undefined';
-    }
-    const hasLostRecords = isEmptied(pattern) || (hasEmptySuccessor && isDropped(pattern));
-    return hasLostRecords && !hasMoved(pattern) ? 'emptied' : null;
+    const isWhole = kind !== 'missing' || unmoved.has(pattern) || lost.length === sources.length;
+    return isWhole ? [lossOf(pattern, kind)] : pattern.children.flatMap((child) => lossesAt(child, kind));
   };
 
-  // The sums are by last step, which a record's fields keep when it moves.
-  let hashGrowth: Map<Step | undefined, number> | undefined;
-  const hasMoved = (collection: Pattern): boolean => {
-    hashGrowth ??= hashGrowthByStep(values);
-    return descendantsOf(collection).every((pattern) => !hashGrowth!.get(stepOf(pattern)));
-  };
+  const gone = tree.patterns.filter((pattern) => (pattern.isDiscarded || unmoved.has(pattern)) && isDropped(pattern));
+  return [
+    ...invalidPatterns(tree).map((pattern) => lossOf(pattern, 'NaN or invalid')),
+    ...undefinedSuccessors(tree, gone).map((pattern) => lossOf(pattern, 'undefined')),
+    ...departures.flatMap(({ pattern, kind }) => lossesAt(pattern, kind)),
+  ];
+}
 
-  return patterns.flatMap((pattern) => {
-    const kind = kindOf(pattern);
-    return kind === null ? [] : [{ path: pattern.path, kind }];
+function lossOf({ path, before, after }: Pattern, kind: Loss['kind']): Loss {
+  const isInResult = kind === 'undefined' || kind === 'NaN or invalid';
+  return { path, kind, key: isInResult ? after.keyWithFault : before.keyWithData };
+}
+
+/** Returns the outermost departures at or below a pattern. */
+function departuresBelow(pattern: Pattern): Departure[] {
+  if (pattern.isDiscarded) return [];
+
+  const kind = departureFrom(pattern);
+  return kind === null ? pattern.children.flatMap(departuresBelow) : [{ pattern, kind }];
+}
+
+function departureFrom(pattern: Pattern): Loss['kind'] | null {
+  const { before, after } = pattern;
+  if (after.undefined > before.undefined && hasFewerData(pattern)) return 'undefined';
+  if (isEmptied(pattern)) return 'emptied';
+  if (isGone(pattern) || hasLostName(pattern)) return 'missing';
+  return isReset(pattern) ? 'reset' : null;
+}
+
+function departedValues({ pattern, kind }: Departure): [Pattern, HashMultiset][] {
+  return pattern.subtree.flatMap((each): [Pattern, HashMultiset][] => {
+    let values = each.before.values.minus(each.after.values);
+    // A value that no command has changed is the program's own, so a migration may give it another default.
+    if (kind === 'reset') values = values.except(HashMultiset.of([each.initial?.before, null].map(hashOf)));
+    return each.isDiscarded || values.size === 0 ? [] : [[each, values]];
   });
 }
 
-const stepOf = ({ path }: Pattern): Step | undefined => path.at(-1);
+/** Whether the result has nothing at a pattern. It may have `undefined` in place of null. */
+const isGone = ({ before, after }: Pattern): boolean =>
+  after.total === 0 || (before.data > 0 && after.total === after.undefined);
+
+const isDropped = (pattern: Pattern): boolean =>
+  typeof pattern.step === 'string' && pattern.before.data > 0 && isGone(pattern);
+
+/** Whether one of the fields that share a pattern is gone. */
+const hasLostName = ({ before, after }: Pattern): boolean =>
+  before.names !== undefined && !before.names.isAmong(after.names ?? new HashMultiset());
 
 /** Whether a pattern has lost more data than the removal of whole records explains. */
-function hasFewerData(pattern: Pattern): boolean {
-  const { before, after, parent } = pattern;
-  const isField = typeof stepOf(pattern) === 'string';
+function hasFewerData({ step, before, after, parent }: Pattern): boolean {
+  const isField = typeof step === 'string';
   const removedRecords = isField && after.data > 0 ? parent!.before.containers - parent!.after.containers : 0;
   return before.data - after.data > Math.max(0, removedRecords);
 }
 
-/** A collection also counts as emptied if it has become null. An object with fields does not, because it is one value. */
+/** A collection also counts as emptied if it has become null. */
 function isEmptied({ before, after, next }: Pattern): boolean {
   if (before.children === 0 || after.children > 0) return false;
   return after.containers > 0 || (after.data === 0 && after.null > before.null && next?.has(ITEMS) === true);
 }
 
-/** Whether a collection with records is gone, other than as a field of records. */
-const isDropped = ({ path, before, after, next }: Pattern): boolean =>
-  before.children > 0 && after.data === 0 && next?.has(ITEMS) === true && !path.includes(ITEMS);
+/** Whether a top-level number or text has an initial value in the result. On a shard, it must have that for all keys. */
+function isReset({ path, initial, after }: Pattern): boolean {
+  if (path.length !== 1 || initial === undefined || after.values.size < after.total) return false;
+  return Object.values(initial).some(
+    (value) => isNumberOrText(value) && after.values.isAmong(HashMultiset.of([hashOf(value)])),
+  );
+}
 
-const descendantsOf = ({ next }: Pattern): Pattern[] =>
-  [...(next?.values() ?? [])].flatMap((child) => [child, ...descendantsOf(child)]);
+const isNumberOrText = (value: unknown): boolean => ['number', 'bigint', 'string'].includes(typeof value);
 
-function hashGrowthByStep(patterns: readonly Pattern[]): Map<Step | undefined, number> {
-  const growth = new Map<Step | undefined, number>();
-  for (const pattern of patterns) {
-    const step = stepOf(pattern);
-    growth.set(step, ((growth.get(step) ?? 0) + pattern.after.hashSum - pattern.before.hashSum) | 0);
-  }
-  return growth;
+/** Whether the new initial state has this very value at a pattern, so that the result may have it too. */
+const startsAs = ({ initial }: Pattern, value: unknown): boolean =>
+  initial !== undefined && 'after' in initial && Object.is(initial.after, value);
+
+/** A stored NaN may move, so one in a new field counts only if the state has more of them than before. */
+function invalidPatterns({ patterns }: PatternTree): Pattern[] {
+  const checked = patterns.filter(({ isDiscarded }) => !isDiscarded);
+  const unexpected = new Set(checked.filter((pattern) => !startsAs(pattern, Number.NaN)));
+  const growth = [...unexpected].reduce((sum, { before, after }) => sum + after.invalid - before.invalid, 0);
+
+  return checked
+    .filter(({ before, after }) => after.invalid > before.invalid)
+    .filter((pattern) => hasFewerData(pattern) || (growth > 0 && unexpected.has(pattern)));
+}
+
+/**
+ * Returns the new fields that have only `undefined`, in the records that have lost a field. A rename that converts its values
+ * lists the old path in `discards`, so nothing else would detect `{ cents: account.ballance }`.
+ */
+function undefinedSuccessors({ patterns }: PatternTree, dropped: readonly Pattern[]): Pattern[] {
+  const records = new Set(dropped.map(({ record }) => record));
+  const haveRecordsMoved = [...records].some(({ after }) => after.total === 0);
+
+  return patterns
+    .filter(({ before, after }) => before.total === 0 && after.undefined > 0 && after.undefined === after.total)
+    .filter((pattern) => !pattern.isDiscarded && !startsAs(pattern, undefined))
+    .filter(({ record }) => records.has(record) || (haveRecordsMoved && record.before.total === 0));
 }

@@ -7,8 +7,8 @@ import type { CommandRunner } from '../command-runner.js';
 import { messageOf } from '../errors.js';
 import { TRANSACTIONS_LEVEL } from '../format-level.js';
 import type { Registry } from '../registry.js';
-import { ATTEMPTS_LEVEL, type Attempt } from './attempt-format.js';
-import { type MigrationContext, migrateCopy } from './migration-steps.js';
+import type { Attempt } from './attempt-format.js';
+import { type HeapGuard, type MigrationContext, migrateCopy } from './migration-steps.js';
 
 export function migrationContext(now: number, seed: number, clusterId: string): MigrationContext {
   // The label separates the numbers from those of the command whose index equals the seed.
@@ -31,9 +31,9 @@ export class Migrator {
   }
 
   /** Runs the registry's attempt, keeps the result, and returns its checksum. It rejects if the migration loses data. */
-  async dryRun(registry: Registry): Promise<string> {
+  async dryRun(registry: Registry, heapGuard?: HeapGuard): Promise<string> {
     this.discard();
-    this.kept = await this.run(registry, true);
+    this.kept = await this.run(registry, true, heapGuard);
     return this.kept.checksum;
   }
 
@@ -73,7 +73,8 @@ export class Migrator {
     }
   }
 
-  private async run({ clusterId, formatLevel, releases, migrations }: Registry, isChecked: boolean): Promise<Result> {
+  private async run(registry: Registry, isChecked: boolean, heapGuard?: HeapGuard): Promise<Result> {
+    const { clusterId, formatLevel, releases, migrations } = registry;
     const { number, now, round, target } = migrations.attempt as Attempt;
     const value = await migrateCopy(this.runner, {
       from: releases!.active.stateVersion,
@@ -81,10 +82,12 @@ export class Migrator {
       context: migrationContext(now, number, clusterId),
       isChecked,
       copiesResults: formatLevel >= TRANSACTIONS_LEVEL,
+      heapGuard,
     });
 
     // A shard's vote can outlast a rise of the format level. Its values are encoded, so they share no objects.
-    const checksumLevel = round === null ? formatLevel : ATTEMPTS_LEVEL;
-    return { value, checksum: await this.runner.serializer.checksumOf(value, checksumLevel) };
+    const { serializer } = this.runner;
+    const checksum = round === null ? serializer.checksumOf(value, formatLevel) : serializer.checksumOfTree(value);
+    return { value, checksum: await checksum };
   }
 }

@@ -2,10 +2,12 @@
 
 /** Every item of an array or `Set`, every value of a `Map`, or every property of an object that is used as a dictionary. */
 export const ITEMS: unique symbol = Symbol('[*]');
-/** Every key of a `Map`. */
+/** Every key of a `Map` or dictionary. */
 export const KEYS: unique symbol = Symbol('.keys()');
+/** The fields of an object that has too many for a pattern each. */
+export const OTHER_FIELDS: unique symbol = Symbol('[*]');
 
-export type Step = string | typeof ITEMS | typeof KEYS;
+export type Step = string | typeof ITEMS | typeof KEYS | typeof OTHER_FIELDS;
 export type PathPattern = readonly Step[];
 
 const STEP = /\[\*\]|\.keys\(\)|\.([A-Za-z_$][\w$]*)|\[("(?:[^"\\]|\\.)*")\]/gy;

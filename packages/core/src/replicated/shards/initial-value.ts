@@ -4,7 +4,18 @@
  */
 
 import { areEqualBytes } from '../../values/cbor/format.js';
+import { encodeValue } from '../../values/values.js';
 import { type Handlers, handlersFor } from '../definition.js';
+import { StartupFailed } from '../errors.js';
+import { type CallFacts, runAsCommand } from '../running-command.js';
+
+const INITIAL_CHANGED = 'initial-changed';
+
+/** The times differ in every field of a date. The first random numbers are about 0.05 and 0.91, so a coin toss differs too. */
+const PROBES: readonly CallFacts[] = [
+  { now: Date.UTC(2001, 1, 3, 4, 5, 6, 7), index: 2, clusterId: 'initial' },
+  { now: Date.UTC(2098, 10, 25, 20, 50, 40, 900), index: 5, clusterId: 'initial' },
+];
 
 /** Whether a sharded definition has another initial value for a state version than the stored one. */
 export function isInitialEdited(handlers: Handlers, stateVersion: number, stored: Uint8Array): boolean {
@@ -12,12 +23,31 @@ export function isInitialEdited(handlers: Handlers, stateVersion: number, stored
   return own !== null && !areEqualBytes(own.initialState, stored);
 }
 
-export const initialIgnored = (stateVersion: number): Error & { readonly code: string } =>
-  Object.assign(
-    new Error(
-      `The result of initial() differs from the one that is stored for state version ${stateVersion}, ` +
-        `so new keys still get the old value. Undo the edit, and deploy the change as stateVersion ${stateVersion + 1}. ` +
-        'See the guide "Shards and transactions".',
+/**
+ * Refuses an edited `initial`. One that reads the clock or draws random numbers differs at every start without an edit, so
+ * it only causes the warning.
+ *
+ * @throws StartupFailed if the function has a constant result, and that is not the stored one.
+ */
+export function checkInitial({ initial, initialState, stateVersion }: Handlers, stored: Uint8Array): void {
+  if (areEqualBytes(initialState, stored)) return;
+
+  const [first, second] = PROBES.map((facts) =>
+    encodeValue(
+      runAsCommand(facts, () => initial!()),
+      'state',
+      true,
     ),
-    { code: 'initial-changed' },
   );
+  if (areEqualBytes(first!, second!) && !areEqualBytes(first!, stored)) {
+    throw new StartupFailed(INITIAL_CHANGED, describeEdit(stateVersion, 'would still get'));
+  }
+}
+
+export const initialIgnored = (stateVersion: number): Error & { readonly code: string } =>
+  Object.assign(new Error(describeEdit(stateVersion, 'still get')), { code: INITIAL_CHANGED });
+
+const describeEdit = (stateVersion: number, effect: string): string =>
+  `The result of initial() differs from the one that is stored for state version ${stateVersion}, ` +
+  `so new keys ${effect} the old value. Undo the edit, and deploy the change as stateVersion ${stateVersion + 1}. ` +
+  'See the guide "Shards and transactions".';

@@ -3,7 +3,7 @@ import { isError } from '@dsys/codec';
 import { NO_ROLLBACK } from '../../replicated/releases/versions.js';
 
 /** The codes with which a member refuses code that does not fit its data. */
-const EDIT_CODES: readonly unknown[] = ['unsupported-version', 'replay-mismatch', 'field-missing'];
+const EDIT_CODES: readonly unknown[] = ['unsupported-version', 'replay-mismatch', 'field-missing', 'initial-changed'];
 
 /** Appends the remedy to a message, unless the member has no data directory. */
 export function withResetAdvice(message: string, dir: string | undefined): string {

@@ -9,6 +9,7 @@ import { missingReports } from '../../replicated/releases/attempts.js';
 import { MAX_ERROR_LENGTH } from '../../replicated/releases/format.js';
 import type { Settings } from '../options.js';
 import type { AttemptLog } from './attempt-log.js';
+import { heapGuardFor } from './heap-guard.js';
 
 /** The parts of a member that its dry runs use. */
 export interface DryRunContext {
@@ -75,12 +76,12 @@ export class DryRuns {
   }
 
   private async run(registry: Registry): Promise<DryRunReport> {
-    const { id } = this.context;
-    const { migrator } = this.runner;
+    const { id, clock } = this.context;
+    const dryRun = (): Promise<string> => this.runner.migrator.dryRun(registry, heapGuardFor(clock));
     try {
-      const checksum = await migrator.dryRun(registry);
+      const checksum = await dryRun();
       // A single member can compare its result only with its own.
-      if (registry.releases!.deployments.length === 1 && checksum !== (await migrator.dryRun(registry))) {
+      if (registry.releases!.deployments.length === 1 && checksum !== (await dryRun())) {
         return { id, checksum: null, error: 'migrate is not deterministic: two runs gave different results' };
       }
       return { id, checksum, error: '' };

@@ -3,12 +3,12 @@ import * as heap from '../../../src/driver/configuration/heap.js';
 import { systemClock } from '../../../src/driver/time/clock.js';
 import { HeapMonitor } from '../../../src/service/member/heap-monitor.js';
 
-test('heap-low ends when the live heap falls below 40 % of the limit', () => {
+test('heap-low ends when the live heap falls below 25 % of the limit', () => {
   vi.spyOn(heap, 'heapLimitBytes').mockReturnValue(1_000);
-  const live = vi.spyOn(heap, 'liveHeapBytes').mockReturnValue(400);
+  const live = vi.spyOn(heap, 'liveHeapBytes').mockReturnValue(250);
   onTestFinished(() => void vi.restoreAllMocks());
   const monitor = new HeapMonitor({} as never, systemClock());
   expect(monitor.warnings()).toMatchObject([{ code: 'heap-low' }]);
-  live.mockReturnValue(399);
+  live.mockReturnValue(249);
   expect(monitor.warnings()).toEqual([]);
 });
