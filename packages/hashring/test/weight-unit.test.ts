@@ -59,8 +59,11 @@ test('the text of a refusal is fixed, because replicated commands throw it', () 
 });
 
 describe('a change that unbalances a ring', () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  beforeEach(() => void warn.mockClear());
+  const warn = vi.fn();
+  beforeEach(() => {
+    const spy = vi.spyOn(console, 'warn').mockImplementation(warn.mockClear());
+    return () => spy.mockRestore();
+  });
 
   /** Each of these has one point. */
   const [first, , second, third] = servers(4, 0.001);

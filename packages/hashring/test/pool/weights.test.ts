@@ -4,8 +4,11 @@ import { Ring, type RingNode, type RingOptions } from '../../src/index.js';
 import { idOf } from '../../src/node.js';
 import { KEYS, setUp } from './harness.js';
 
-const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-beforeEach(() => void warn.mockClear());
+const warn = vi.fn();
+beforeEach(() => {
+  const spy = vi.spyOn(console, 'warn').mockImplementation(warn.mockClear());
+  return () => spy.mockRestore();
+});
 
 const listOf = (weight: number, hosts = [1, 2, 3, 4]) => hosts.map((host) => ({ id: `10.0.0.${host}:6379`, weight }));
 const placementWith = (options: RingOptions) => (nodes: RingNode[]) => Ring.of(nodes, options);
@@ -64,7 +67,7 @@ test.each<[number, RingOptions]>([
   [4_096, { pointsPerNode: 16 }],
   [0.001, { weightUnit: 1 }],
   [4_096, { weightUnit: 4_096 }],
-  [200, { dialect: nginx() }],
+  [500, { dialect: nginx() }],
 ])('a first list with the weight %d and the options %j is accepted', async (weight, options) => {
   const { pool } = await setUp({ nodes: listOf(weight, [1]), placement: placementWith(options) });
   expect([pool.status().up, warn.mock.calls]).toEqual([1, []]);
