@@ -1,5 +1,4 @@
 /** The rules of transactions, through the public API of each protocol and of shards. */
-import { BloomFilter } from '@dsys/bloom';
 import { ManualClock } from '@dsys/core/driver';
 import { original } from '@dsys/core/service';
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
@@ -10,36 +9,12 @@ import { defineSharded } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { bank } from '../sharded-bank.js';
 import { servingAtLevel6 } from './old-level.js';
+import { PAYMENTS } from './payments.js';
 import { shardedBank } from './sharded-cluster.js';
 import { virtualTime } from './virtual-cluster.js';
 
 const NESTED_CALL = 'A command cannot make a call';
 const initial = () => ({ ada: 100, bob: 0, queue: [1, 2], users: new Map() });
-
-/** A class without a savepoint. */
-class IdList {
-  ids: string[] = [];
-  static fromBytes(bytes: Uint8Array) {
-    return Object.assign(new IdList(), { ids: JSON.parse(new TextDecoder().decode(bytes)) });
-  }
-  toBytes() {
-    return new TextEncoder().encode(JSON.stringify(this.ids));
-  }
-}
-
-const PAYMENTS = {
-  types: { bloom: BloomFilter, ids: IdList },
-  state: { seen: BloomFilter.create({ layout: 'classic', bitCount: 512, hashCount: 7 }), paid: new IdList() },
-  commands: {
-    pay({ seen, paid }, id: string, cents: number) {
-      if (!seen.addIfNew(id)) return 'duplicate';
-      paid.ids.push(id);
-      if (cents > 0) throw new RangeError('overdrawn');
-      return 'paid';
-    },
-  },
-  queries: { peek: ({ seen }, id: string) => seen.addIfNew(id), paid: (state) => original(state).paid.ids },
-};
 
 const PROTOCOLS = {
   Raft: raft.testCluster,

@@ -9,7 +9,7 @@ export interface CopySize {
 /** The work that a transaction has caused. */
 export interface Cost {
   readonly isCommand: boolean;
-  /** The number of stored objects that the function has opened. Long byte arrays count as several. */
+  /** The number of stored objects that the function has opened. Long byte arrays and large copied instances count as several. */
   readonly openedObjects: number;
   readonly largestCopy: CopySize | null;
   /** The name of a type without a savepoint that has made `original` return a view. */

@@ -1,0 +1,56 @@
+import { describe, expect, test } from 'vitest';
+import { RESULT_KIND } from '../../src/replicated/log-format.js';
+import { original } from '../../src/replicated/transactions/original.js';
+import { Queue, TYPES } from './instance-types.js';
+import { call, level7RunnerOf, runnerOf } from './runner.js';
+
+/** Its bytes count as the objects between two checks of the heap. */
+const stateOf = () => ({ bytes: new Uint8Array(256 * 8_192), list: [{}, {}], queue: new Queue() });
+
+const scan = ({ bytes, list }) => bytes.length > 0 && [...list].length;
+
+function withFullHeap(runner = runnerOf(stateOf(), TYPES)) {
+  runner.hasHeapRoom = () => false;
+  return runner;
+}
+
+describe('if the heap is nearly full', () => {
+  test('a large query fails, and names original()', () => {
+    expect(() => withFullHeap().read(scan)).toThrow(/would exhaust the heap\. Scan original\(part\)/);
+  });
+
+  test('a query names the type that has disabled original()', () => {
+    expect(() => withFullHeap().read((state) => scan(original(state)))).toThrow(/type "queue".*beginSavepoint/);
+  });
+
+  test('a query that copies large instances fails too', () => {
+    const runner = withFullHeap(runnerOf([new Queue(['x'.repeat(256 * 8_192)]), {}], TYPES));
+    expect(() => runner.read((list) => [...list].length)).toThrow('would exhaust the heap');
+  });
+
+  test('a query that catches the error opens no further object', () => {
+    const persist = (state) => {
+      expect(() => scan(state)).toThrow('heap');
+      return state.list.length;
+    };
+    expect(() => withFullHeap().read(persist)).toThrow('heap');
+  });
+
+  test('a small query and a large command succeed', () => {
+    const runner = withFullHeap();
+    expect([runner.read(({ list }) => [...list].length), call(runner, scan)]).toEqual([2, 2]);
+  });
+
+  test('a query that PBFT has ordered fails, except at version 5, where it can change the state', () => {
+    const runners = [withFullHeap(), withFullHeap(level7RunnerOf(stateOf(), TYPES))];
+    const kinds = runners.map((runner) => runner.execute('scan', null, scan)[0]);
+    expect(kinds).toEqual([RESULT_KIND.threw, RESULT_KIND.value]);
+  });
+});
+
+test('a query checks the heap only once for many objects', () => {
+  const runner = runnerOf(stateOf(), TYPES);
+  let checks = 0;
+  runner.hasHeapRoom = () => ++checks > 0;
+  expect([runner.read(scan), checks]).toEqual([2, 1]);
+});
