@@ -27,8 +27,8 @@ const built = (name: string): Promise<unknown> => import(pathToFileURL(`${folder
 
 async function plainVariant(): Promise<Variant> {
   const { original = <T>(part: T): T => part } = (await built('service')) as Partial<Service>;
-  const apply = (root: Root, call: number): unknown => run(root, call, original);
-  return { fill: (root) => void Object.assign(root, state()), command: apply, query: run as Variant['query'] };
+  const apply = (root: Root, call: number): unknown => run(root, call, original as <T>(part: T) => T);
+  return { fill: (root) => void Object.assign(root, state()), command: apply, query: apply };
 }
 
 async function immerVariant(): Promise<Variant> {

@@ -101,12 +101,6 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
   'sort 100,000': workload('large', withList(100_000), sort),
   'scan 10,000': workload('large', withAccounts(10_000), total),
   'scan 1,000,000': workload('large', withAccounts(1_000_000), total),
-  'scan 1,000,000 with original()': workload(
-    'large',
-    withAccounts(1_000_000),
-    (state, _, original) => total(original(state)),
-    false,
-  ),
   'change one byte of 1 MB': workload(
     'large',
     () => ({ bytes: new Uint8Array(2 ** 20) }),
@@ -114,6 +108,12 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
     false,
   ),
   'query: scan 10,000': workload('query', withAccounts(10_000), total, false),
+  'query: scan 1,000,000 with original()': workload(
+    'query',
+    withAccounts(1_000_000),
+    (state, _, original) => total(original(state)),
+    false,
+  ),
   'query: return 900 records': workload('query', withList(900), ({ list }) => list, false),
   'query: filter 900 records': workload(
     'query',
