@@ -31,6 +31,7 @@ const inline = await replicate({
 expectTypeOf(inline.call.add).toEqualTypeOf<(n: number) => Promise<number>>();
 
 await testCluster({ ...shop, alarm: { command: 'versioned', at: () => undefined } });
+await testCluster({ ...shop, alarm: { command: 'expire', at: (state) => state.holds[0] ?? null } });
 // @ts-expect-error: the command has an argument.
 await testCluster({ ...shop, alarm: { command: 'hold', at: () => undefined } });
 // @ts-expect-error: no such command.
