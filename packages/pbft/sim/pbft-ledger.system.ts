@@ -3,7 +3,8 @@
  *
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
  * transfers. Half of the runs have narrow links and calls up to the size limit. Most start at an earlier format version, and
- * switch under concurrent calls. A command that throws must keep its change below version 5, and none from it.
+ * switch under concurrent calls. A command that throws must keep its change below version 5, and none from it. A new
+ * cluster must run no call below version 5.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { CommandFailed } from '@dsys/core/service';
@@ -42,6 +43,7 @@ const BROADCAST_DELAY_EXPIRY_MS = 15_000;
 const CASES = {
   falseSnapshot: 'the liar serves a false snapshot',
   upgraded: 'a cluster upgrades from version 3',
+  waited: 'the first call of a new cluster waits for the upgrade',
   kept: 'a command that throws keeps its change at version 4',
   undone: 'a command that throws changes nothing at version 5',
   largest: 'a call of the maximum size completes on a narrow link',
@@ -56,6 +58,8 @@ interface Shared {
   readonly run: ServiceRun;
   readonly deployment: Deployment;
   readonly audit: Audit;
+  /** Whether no call has been served before the run. */
+  readonly isNew: boolean;
   readonly liar: string;
   /** An honest member that is made to fetch the state from the liar. It is null once the liar has served it. */
   victim: string | null;
@@ -104,6 +108,7 @@ async function runMember(env: ServiceEnv, link: Transport): Promise<void> {
       endpoint: { health: () => member.health(), isLeader: () => member.leader === id },
     });
     member.node.on('failed', stop);
+    if (!shared.isNew) void deployment.submitEarlierCall(member).catch(() => undefined);
   }, stop);
 }
 
@@ -125,7 +130,7 @@ async function refuse(env: ServiceEnv, db: Client, id: number): Promise<string> 
 
 /** Resolves with whether the call has ended before its timeout. */
 async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Promise<boolean> {
-  const { audit, deployment, members, links } = env.shared as Shared;
+  const { audit, deployment, members, links, isNew, started } = env.shared as Shared;
   const mayDiffer = [...members.values()].some(({ formatVersion }) => formatVersion >= UPGRADE_VERSION);
   const name = pick<CallName>(env.random, mayDiffer ? ['pay', 'pay', 'count', 'refuse', 'report'] : ['pay', 'count']);
   const { requestBytes } = deployment.cluster;
@@ -141,6 +146,9 @@ async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Pro
     return db.call.pay(id, new Uint8Array(requestBytes - overhead - missingBytes));
   });
   if (outcome === null) return false;
+  if (isNew && started.every(({ formatVersion }) => formatVersion < 5)) {
+    audit.problems.push('A new cluster has run a call below format version 5.');
+  }
   env.note('covered', outcome);
   if (isLarge && missingBytes === 0) env.note('covered', CASES.largest);
   return true;
@@ -148,7 +156,12 @@ async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Pro
 
 /** Keeps bundles of calls pending while the members switch, so that the upgrade request shares a batch with them. */
 async function callDuringUpgrade(env: ServiceEnv, db: Client): Promise<void> {
-  const { run, deployment, members } = env.shared as Shared;
+  const { run, deployment, members, isNew } = env.shared as Shared;
+  if (isNew) {
+    env.clock.wakeAfter(below(env.random, 3_000), () => (deployment.isConsentGiven = true));
+    if ((await randomCall(env, db, false)) && deployment.initialFormatVersion === 3) env.note('covered', CASES.waited);
+  }
+
   do {
     await Promise.all([randomCall(env, db, false), randomCall(env, db, false)]);
     deployment.isConsentGiven = true;
@@ -246,6 +259,7 @@ export const system: ServiceSystem<unknown> = {
       run,
       deployment,
       audit,
+      isNew: chance(random, 0.3),
       links,
       liar,
       victim,

@@ -51,9 +51,8 @@ import {
   sendFinalCheckpoint,
   withEpoch,
 } from './reconfiguration/epoch-change.js';
-import { onVersionQuery, onVersionReply, queryVersions } from './reconfiguration/upgrade-check.js';
 import { type PbftState, peersOf } from './state.js';
-import { onPersisted, onWriteRefused, write } from './storage/durability.js';
+import { onPersisted, onWriteRefused, write, writeServiceVersion } from './storage/durability.js';
 import type { PendingWrite } from './storage/state.js';
 import type { Outputs, PbftTypes } from './types.js';
 import { onSuspicions, resendSuspicions, suspect } from './view-change/suspicion.js';
@@ -156,7 +155,10 @@ function dispatch(s: PbftState, input: Input<PbftTypes>, now: number, out: Outpu
     case 'requestCheckpoint':
       return requestCheckpoint(s, input.sequence, now, out);
     case 'queryVersions':
-      return queryVersions(s, out);
+      out.push({ type: 'send', to: s.peers, message: { type: 'versionQuery' } });
+      return;
+    case 'serviceVersion':
+      return writeServiceVersion(s, input.version);
     case 'slowVerification':
       s.verifyLatencyMs = Math.max(s.verifyLatencyMs, input.delayMs);
       return;
@@ -220,9 +222,10 @@ function receive(s: PbftState, from: NodeId, message: PbftMessage, now: number, 
     case 'requestCheckpoint':
       return onRequestCheckpoint(s, message.sequence, now);
     case 'versionQuery':
-      return onVersionQuery(from, out);
+      out.push({ type: 'send', to: from, message: { type: 'versionReply' } });
+      return;
     case 'versionReply':
-      return onVersionReply(s, replica);
+      return; // Only a backup in progress waits for it, in the driver.
     case 'bundleQuery':
       return onBundleQuery(s, replica, out);
     case 'bundleReply':

@@ -160,7 +160,7 @@ export type PbftMessage = InEpoch &
     | { readonly type: 'transition'; readonly transition: Transition }
     /** Asks the primary to fill the slots up to the first checkpoint that includes `sequence`. Format version 2. */
     | { readonly type: 'requestCheckpoint'; readonly sequence: number }
-    /** Asks whether the receiver supports reconfiguration, and confirms it. Format version 2. */
+    /** A round trip, by which a backup recognizes a peer's later messages. Format version 2. */
     | { readonly type: 'versionQuery' }
     | { readonly type: 'versionReply' }
     /** Asks whether the receiver accepts bundles, and confirms it. Format version 3. */

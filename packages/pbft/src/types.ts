@@ -76,12 +76,13 @@ export type PbftTypes = {
   /** Events of the core. */
   event: PbftEvent;
   /**
-   * Asks the primary for a checkpoint that includes this slot, asks the peers whether they support reconfiguration, or
-   * reports how long a frame has waited for its verification.
+   * Asks the primary for a checkpoint that includes this slot, sends the peers a `versionQuery` for a backup, or
+   * reports how long a frame has waited for its verification, or the format version that a service has reached.
    */
   input:
     | { readonly type: 'requestCheckpoint'; readonly sequence: number }
     | { readonly type: 'queryVersions' }
+    | { readonly type: 'serviceVersion'; readonly version: number }
     | { readonly type: 'slowVerification'; readonly delayMs: number };
 };
 

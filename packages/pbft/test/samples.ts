@@ -116,6 +116,11 @@ export const MESSAGES_OF_VERSION_2: Record<string, PbftMessage> = {
 const bundled: Request = { ...request, bundle: [digest, 'cd'.repeat(32)] };
 const withBundle = [bundled, { ...bundled, timestamp: 1 }, request];
 
+export const RECORDS_OF_VERSION_6: Record<string, PbftRecord> = {
+  serviceVersion: { type: 'serviceVersion', version: 6 },
+  'serviceVersion of a later epoch': { type: 'serviceVersion', version: 6, epoch: 300 },
+};
+
 export const RECORDS_OF_VERSION_3: Record<string, PbftRecord> = {
   'proposal with a bundle': { type: 'proposal', vote, batch: withBundle },
 };

@@ -14,6 +14,7 @@ import { serviceClientOf } from '../../src/service/client.js';
 import { NO_CONSENT } from '../../src/service/format-upgrader.js';
 import { startMember } from '../../src/service/member.js';
 import { memberSettingsOf } from '../../src/service/options.js';
+import { encodeOperation } from '../../src/service/replicated/operation.js';
 import type { PbftMember, PbftServiceClient } from '../../src/service/types.js';
 
 export const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
@@ -103,6 +104,11 @@ export class Deployment {
   signed(operation: Uint8Array, timestamp: number): Uint8Array {
     const request = { client: 'c1', timestamp, operation };
     return encodeRequest({ ...request, signature: KEYS.get('c1')!.sign(requestText(this.cluster, request)) });
+  }
+
+  /** Orders a call whatever the format version, as earlier releases did. It names no command, so it changes no state. */
+  async submitEarlierCall({ node }: PbftMember): Promise<void> {
+    await node.request(this.signed(encodeOperation('commands', 'unknown', []), 1));
   }
 
   connect<C, Q>(transport: Transport, clock: Clock): PbftServiceClient<C, Q> {

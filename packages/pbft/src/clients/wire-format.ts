@@ -8,6 +8,8 @@
  *     1 result    the state machine's result, prefixed with the reply cache's outcome
  *     2 later     reason: a temporary failure; the client may resend the request
  *     3 refused   reason: this replica rejects the request
+ *
+ * A reason that starts with `new-cluster: ` means that a service cannot run its first call yet. It comes with either kind.
  */
 import {
   ByteReader,
@@ -70,6 +72,16 @@ export function decodeReply(bytes: Uint8Array): Reply {
   return { type, view, reason };
 }
 
+const NEW_CLUSTER = 'new-cluster: ';
+
+/** The reason with which a member of a new service rejects requests. A long detail is cut, so that it fits a reply. */
+export const newClusterReason = (detail: string): string =>
+  (NEW_CLUSTER + detail).slice(0, MAX_REASON_BYTES / 3).toWellFormed();
+
+/** Returns the detail of a `newClusterReason`, or null for any other reply. */
+export const newClusterDetailIn = (reply: Reply): string | null =>
+  reply.type !== 'result' && reply.reason.startsWith(NEW_CLUSTER) ? reply.reason.slice(NEW_CLUSTER.length) : null;
+
 /** Maximum size of the results in the reply to a bundle. If the reply is lost, the reply cache still has them. */
 export const MAX_RESULTS_BYTES: number = 512 << 10;
 
@@ -87,12 +99,6 @@ export function decodeResults(bytes: Uint8Array): readonly Uint8Array[] {
   reader.end();
   return results;
 }
-
-/**
- * A service's client starts each connection with this message, and ignores the reply. Without it, a member of release
- * 0.11.10 omits the messages of built-in errors. Later releases always send them, and refuse the greeting as malformed.
- */
-export const GREETING: Uint8Array = /* @__PURE__ */ Uint8Array.of(4);
 
 const WATCH_VERSION = 2;
 

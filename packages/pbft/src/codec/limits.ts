@@ -15,6 +15,8 @@ export const UPGRADE_VERSION = 4;
 export const TRANSACTIONS_VERSION = 5;
 /** From this version on, that includes its changes to registered instances, and `original` works only in queries. */
 export const FULL_UNDO_VERSION = 6;
+/** From this version on, a service's log has a `serviceVersion` record. */
+export const RECORDED_VERSION = 6;
 /** The highest format version of a service. */
 export const SERVICE_VERSION = 6;
 export const MAX_BUNDLE_REQUESTS = 64;

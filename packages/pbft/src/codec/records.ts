@@ -7,7 +7,7 @@ import type { InEpoch } from '../message.js';
 import type { PbftRecord } from '../storage/record.js';
 import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.js';
 import { BATCH, CERTIFICATE, CHECKSUM, NEW_VIEW, STABLE, VIEW, VOTE } from './fields.js';
-import { RECORD_VERSION } from './limits.js';
+import { RECORD_VERSION, RECORDED_VERSION } from './limits.js';
 import { CHECKPOINT_ID, TRANSITION } from './reconfiguration.js';
 
 const MARK_BYTES = 32;
@@ -25,12 +25,16 @@ const KINDS: Parameters<typeof f.kinds<PbftRecord, InEpoch>>[1] = {
   checkpoint: { kind: 9, fields: { stable: STABLE } },
   finalSnapshot: { kind: 10, since: 2, fields: { checkpoint: CHECKPOINT_ID, checksum: CHECKSUM, name: SNAPSHOT_NAME } },
   transition: { kind: 11, since: 2, fields: { transition: TRANSITION } },
+  serviceVersion: { kind: 12, fields: { version: f.upTo(RECORD_VERSION) } },
 };
 
 const RECORDS = f.kinds<PbftRecord, InEpoch>('record', KINDS);
 
 /** A log stays in version 1 until its first reconfiguration or bundle is proposed. */
-const versionOf = (record: PbftRecord): number => Math.max(versionOfContents(record), KINDS[record.type].since ?? 1);
+function versionOf(record: PbftRecord): number {
+  if (record.type === 'serviceVersion') return Math.max(RECORDED_VERSION, record.version);
+  return Math.max(versionOfContents(record), KINDS[record.type].since ?? 1);
+}
 
 /** Whether an encoded record is of a version 1 kind, but has a later version. This release never writes one. */
 export const isNewerRecord = (bytes: Uint8Array): boolean => bytes[0]! > 1 && bytes[1]! <= KINDS.checkpoint.kind;

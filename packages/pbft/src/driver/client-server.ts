@@ -31,17 +31,27 @@ export interface ServeClientsOptions {
    */
   readonly maxBytesPerClient?: number;
   /**
-   * Called before each request other than a probe, which waits for the result.
+   * Called for each request of a client. Unless it returns null, the request is not submitted.
    *
    * @internal
    */
-  readonly beforeCall?: () => Promise<void> | undefined;
+  readonly rejectionOf?: (isProbe: boolean) => Rejection | null;
+}
+
+/**
+ * The reply to a request that a replica does not submit.
+ *
+ * @internal
+ */
+export interface Rejection {
+  readonly type: 'later' | 'refused';
+  readonly reason: string;
 }
 
 const OPTION_NAMES: OptionNames<ServeClientsOptions> = {
   maxRequestsPerClient: true,
   maxBytesPerClient: true,
-  beforeCall: true,
+  rejectionOf: true,
 };
 
 /** Maximum number and size of the requests in flight of all clients. Beyond these, clients must retry later. */
@@ -76,7 +86,7 @@ export function serveClients(
   const {
     maxRequestsPerClient = 128,
     maxBytesPerClient = 8 << 20,
-    beforeCall,
+    rejectionOf,
   } = resolveOptions('serveClients', options, OPTION_NAMES);
   if (typeof node?.request !== 'function') throw wrongType('node', 'a PbftNode', node);
   if (typeof transport?.on !== 'function') {
@@ -112,13 +122,13 @@ export function serveClients(
   const large = new LargeResults();
 
   async function serve(bytes: Uint8Array, requests: readonly Request[], signal: AbortSignal): Promise<Reply> {
-    const hold = requests.some(({ timestamp }) => timestamp !== PROBE_TIMESTAMP) ? beforeCall?.() : undefined;
-    if (hold !== undefined) {
-      await hold;
-      if (signal.aborted) return rejectionOf({ outcome: 'unknown' }, node.view);
-    }
-
     const { view } = node;
+
+    // A reconfiguration is always submitted, because it may replace the member for which the cluster waits.
+    const isProbe = requests.every(({ timestamp }) => timestamp === PROBE_TIMESTAMP);
+    const rejection = requests.length > 0 ? rejectionOf?.(isProbe) : null;
+    if (rejection) return { ...rejection, view };
+
     const digestOf = (request: Request) => requestDigest(node.configuration(), request);
     const kept = requests.length === 1 && !large.isEmpty ? large.take(digestOf(requests[0]!)) : undefined;
     if (kept !== undefined) return { type: 'result', view, bytes: kept };
@@ -126,7 +136,7 @@ export function serveClients(
     const result = await (requests.length === 0
       ? node.request(bytes, { signal })
       : node.requestInTurn(bytes, requests, signal));
-    if (result.outcome !== 'applied') return rejectionOf(result, view);
+    if (result.outcome !== 'applied') return failureReply(result, view);
     if (requests.length < 2) return { type: 'result', view, bytes: result.result };
 
     const { results } = result as BundleApplied;
@@ -205,7 +215,7 @@ function requestsIn(cluster: Cluster, bytes: Uint8Array): readonly Request[] {
   }
 }
 
-function rejectionOf(result: Exclude<RequestResult, { outcome: 'applied' }>, view: number): Reply {
+function failureReply(result: Exclude<RequestResult, { outcome: 'applied' }>, view: number): Reply {
   switch (result.outcome) {
     case 'too-many-open':
       return { type: 'later', view, reason: `${result.outcome}: ${result.limit}` };

@@ -15,6 +15,7 @@ import { type EquivocationProof, type Statement, statementsOf } from '../authent
 import { type SignedPayload, signaturesOfRequests } from '../authentication/signing.js';
 import { bytesOf } from '../bundles/bundle.js';
 import { isValidToken } from '../clients/auth-token.js';
+import { PROBE_TIMESTAMP } from '../clients/probe.js';
 import { type Cluster, checkCluster, largestMessageBytes, type PbftCluster } from '../cluster.js';
 import { decodeRequests } from '../codec/bundles.js';
 import { encodeRequest } from '../codec/messages.js';
@@ -24,11 +25,12 @@ import { checkHistory } from '../keys/history.js';
 import { SigningKey } from '../keys/index.js';
 import { isReconfiguration, type Request } from '../message.js';
 import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.js';
+import { bodyOf } from '../ordering/batches.js';
 import { pbft } from '../protocol.js';
-import { isUpgrade } from '../reconfiguration/format-upgrade.js';
 import type { Approval, ConfigurationChange, ReconfigureResult, Transition } from '../reconfiguration/types.js';
 import type { ServiceRules } from '../reply-cache/table.js';
 import { withClients } from '../reply-cache/with-clients.js';
+import type { Slot } from '../state.js';
 import type { PbftAnswer, PbftEvent, PbftTypes } from '../types.js';
 import { isSlowVerification } from '../view-change/timeouts.js';
 import { Admission, workOf } from './admission.js';
@@ -40,7 +42,6 @@ import { healthOf, type PbftHealth, type PbftStatus, statusOf } from './health.j
 import { PeerContact } from './peer-contact.js';
 import { checkJoin, checkKeys } from './replica-keys.js';
 import { checkSizes } from './sizes.js';
-import { checkUpgraded } from './upgrade-check.js';
 import { Verifiers } from './verifiers.js';
 
 /** Options of {@link PbftNode.bootstrap}, {@link PbftNode.join} and {@link PbftNode.restart}. */
@@ -287,7 +288,8 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
         return recovered;
       };
 
-      const cached = withClients(stateMachine, given.serviceRules);
+      let onVersion: ((version: number) => void) | undefined;
+      const cached = withClients(stateMachine, given.serviceRules, (version) => onVersion?.(version));
       const driver = await startLogDriver<PbftTypes>(
         // The core enforces `requestBytes`. A signed request of that size is larger than the driver's default limit.
         { ...given, stateMachine: cached, commandBytes: largestMessageBytes(cluster) },
@@ -298,6 +300,12 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
           driver.tell({ type: 'slowVerification', delayMs });
         }
       };
+      if (given.serviceRules !== undefined) {
+        onVersion = (version) => {
+          if (driver.status().state === 'running') driver.tell({ type: 'serviceVersion', version });
+        };
+        onVersion(cached.formatVersion());
+      }
       void driver.ended.then(() => verifiers.close());
       if (log !== undefined) driver.on('event', (event) => logEvent(log, core.state, event));
 
@@ -378,12 +386,13 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   }
 
   /**
-   * Whether a client's command has been executed, in this process or before its snapshot.
+   * Whether a client's call is in the reply cache or in the log. After a restart, the last slots of the log run only when
+   * the peers have committed them again.
    *
    * @internal
    */
-  get hasCommands(): boolean {
-    return this.parts.hasCommands();
+  get hasCalls(): boolean {
+    return this.parts.hasCommands() || [...this.core.state.slots.values()].some(hasPreparedCall);
   }
 
   /**
@@ -417,9 +426,6 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
     }
 
     if (!(await signatureCache.areValid(signatures))) return { outcome: 'not-signed' };
-
-    const isChange = isReconfiguration(requests[0]!) && !isUpgrade(requests[0]!);
-    if (isChange && (await checkUpgraded(this.parts, options)) !== null) return { outcome: 'unknown' };
 
     // If the epoch has changed meanwhile, the key may have been revoked.
     return cluster === this.configuration() ? this.driver.propose(bytes, options) : { outcome: 'unknown' };
@@ -475,8 +481,8 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   }
 
   /**
-   * Orders a configuration change, and resolves once this replica has entered the new epoch. A cluster's first change is
-   * `rejected` unless a quorum confirms within `viewChangeTimeoutMs` that it supports reconfiguration.
+   * Orders a configuration change, and resolves once this replica has entered the new epoch. The change is
+   * `rejected` at once if `health()` reports `no-quorum`.
    *
    * @param approvals - The approvals of a quorum of the current members.
    * @example
@@ -493,8 +499,10 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
     const checked = checkApprovals(approvals);
     const request = outcomeIn(this.history(), checked[0]!) ?? requestFor(this.configuration(), checked);
     if ('outcome' in request) return request;
-    const refusal = await checkUpgraded(this.parts, options);
-    if (refusal !== null) return refusal;
+
+    const missingQuorum = this.parts.contact.missingQuorum();
+    if (missingQuorum !== null) return { outcome: 'rejected', reason: missingQuorum };
+
     await this.driver.propose(encodeRequest(request), options); // The core responds when the epoch ends.
     return outcomeIn(this.history(), checked[0]!) ?? { outcome: 'unknown' };
   }
@@ -567,6 +575,13 @@ export class PbftNode extends ProtocolNode<PbftTypes, PbftNodeEvents> {
   private get core(): PbftCore {
     return this.driver.core as PbftCore;
   }
+}
+
+/** Whether a quorum has accepted a client's request in this slot, other than a probe. */
+function hasPreparedCall(slot: Slot): boolean {
+  const certificate = slot.decided ?? slot.prepared;
+  const batch = certificate && bodyOf(slot, certificate.digest);
+  return batch?.some((request) => !isReconfiguration(request) && request.timestamp !== PROBE_TIMESTAMP) ?? false;
 }
 
 /** Whether the storage was initialized before this start. */

@@ -152,7 +152,7 @@ export function enterEpoch(s: PbftState, transition: Transition, now: number, ou
 
 /** Forgets the old epoch's writes, so that they cannot be mistaken for those of the same slot or view in the new one. */
 function dropWrites(s: PbftState): void {
-  const isKept = ({ type }: PendingWrite) => type === 'head' || type === 'transition';
+  const isKept = ({ type }: PendingWrite) => type === 'head' || type === 'transition' || type === 'serviceVersion';
   for (const mark of [...s.queuedWrites, ...s.writesInFlight.flatMap(({ marks }) => marks)]) {
     if (mark.type === 'base') s.obsoleteSnapshots = [...s.obsoleteSnapshots, mark.base.name];
   }

@@ -22,6 +22,9 @@ export const versionIn = (operation: Uint8Array): number => operation[0]!;
 export const isUpgrade = (request: Request): boolean =>
   isReconfiguration(request) && isUpgradeVersion(versionIn(request.operation));
 
+/** The size of an upgrade request's operation, which `requestBytes` must allow. */
+export const upgradeBytes = (replicas: number): number => 1 + replicas * SIGNATURE_BYTES;
+
 export const upgradeRequest = (version: number, epoch: number, consents: readonly Uint8Array[]): Request => ({
   client: '',
   timestamp: epoch,

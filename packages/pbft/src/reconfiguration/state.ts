@@ -13,8 +13,6 @@ export interface ReconfigurationFields {
   transitions: readonly Transition[];
   /** True from an epoch change until the next `timeout` input. */
   isEpochNew: boolean;
-  /** The peers that have confirmed that they support reconfiguration, by index. */
-  upgradedPeers: readonly number[];
   /** The executed change that ends this epoch, or null. Once it is set, `lastExecuted` is the final checkpoint. */
   pendingChange: CheckedChange | null;
   finalSnapshot: FinalSnapshot | null;

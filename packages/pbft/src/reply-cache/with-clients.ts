@@ -8,10 +8,13 @@ import { ClientTable, classifyAll, type ServiceRules } from './table.js';
  * Wraps a state machine in a reply cache, so that each request is executed at most once. Results are in the format of
  * `decodeOutcome`, and the cache is prepended to each snapshot. Throws a `TypeError` for a durable state machine (one
  * with `appliedIndex`), because it would restart without the cache.
+ *
+ * @param onVersion - Called with the format version after an upgrade, and after a restore.
  */
 export function withClients(
   stateMachine: StateMachine,
   rules?: ServiceRules,
+  onVersion?: (version: number) => void,
 ): StateMachine & { formatVersion(): number; hasCommands(): boolean } {
   if (typeof stateMachine?.apply !== 'function') {
     throw wrongType('stateMachine', 'an object with apply, snapshot, restore', stateMachine);
@@ -29,7 +32,10 @@ export function withClients(
     formatVersion: () => table.version,
     hasCommands: () => !table.isEmpty,
     apply(entries: readonly Entry[]) {
+      const { version } = table;
       const { toExecute, resultsOf } = classifyAll(table, entries as readonly PbftEntry[]);
+      if (table.version !== version) onVersion?.(table.version);
+
       const executed = toExecute.length === 0 ? [] : stateMachine.apply(toExecute);
       return 'then' in executed ? executed.then(resultsOf) : resultsOf(executed);
     },
@@ -39,6 +45,7 @@ export function withClients(
       const restored = ClientTable.decode(bytes, rules);
       await stateMachine.restore(rest);
       table = restored;
+      onVersion?.(table.version);
     },
   };
 }

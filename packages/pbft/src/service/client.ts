@@ -112,7 +112,8 @@ export function serviceClientOf<C, Q>(parts: ClientParts): PbftServiceClient<C, 
 
       return queue.run(start, deadline, CALL_BYTES + bytes.length, 1, bytes.length).catch((error: NotApplied) => {
         if (!isStarted && error.code === 'timeout') {
-          error.message = `${name} timed out behind earlier calls: ${client.connectionProblem() ?? NO_PROGRESS}.`;
+          const cause = client.connectionProblem() ?? client.waitProblem() ?? NO_PROGRESS;
+          error.message = `${name} timed out behind earlier calls: ${cause}.`;
         }
         throw error;
       });

@@ -3,12 +3,11 @@
  *
  * Each member does this until it has executed an upgrade to its own highest version. An upgrade that does not raise the
  * version has no effect. Consents are not kept between attempts, because a member may have been rolled back since.
- *
- * A new cluster's first call waits for one bounded round of attempts, so that it already runs at the newest version.
  */
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue } from '@dsys/core/service';
 import { deadlineIn, messageOf, pause, withSignal } from '@dsys/core/service/internal';
+import type { NodeId } from '@dsys/transport';
 import { consentText } from '../authentication/statement.js';
 import type { Cluster } from '../cluster.js';
 import { UPGRADE_VERSION } from '../codec/limits.js';
@@ -22,8 +21,8 @@ const MIN_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 10_000;
 /** Timeout for collecting the consents, and for ordering the request. */
 const TIMEOUT_MS = 5_000;
-/** Time for which a new cluster's first call waits for a member that does not answer. */
-export const FIRST_CALL_MS = 2_000;
+
+export const UPGRADE_PENDING = 'format-upgrade-pending';
 
 export const NO_CONSENT: Uint8Array = /* @__PURE__ */ new Uint8Array(0);
 
@@ -57,13 +56,14 @@ interface Consent {
 export class FormatUpgrader {
   private readonly parts: Parts;
   private readonly closing = new AbortController();
-  /** The reason why the last attempt failed. */
-  private problem: string | null = null;
-  /** Whether a member has answered the last attempt with its consent to a lower version. */
-  private isHeldBack = false;
+  /** Aborted to end the pause after the current attempt. */
+  private wakeUp = new AbortController();
+  /** The highest version that each member allowed in its last answer, or 0 if it gave none. */
+  private readonly offers = new Map<NodeId, number>();
+  /** The reason why the last attempt failed although it had the consents. */
+  private submitProblem: string | null = null;
+  private hasAttempted = false;
   private loggedVersion = 0;
-  private firstRound: Promise<void> | undefined;
-  private isFirstRoundOver = false;
 
   constructor(parts: Parts) {
     this.parts = parts;
@@ -75,30 +75,35 @@ export class FormatUpgrader {
     void this.run();
   }
 
-  /** Returns a promise if a client's call must wait, because it may be the cluster's first. It never rejects. */
-  beforeCall(): Promise<void> | undefined {
-    if (this.isFirstRoundOver || !this.isFirstCallEarly) return undefined;
-    this.firstRound ??= this.runFirstRound();
-    return this.firstRound;
+  /** Shortens the pause before the next attempt to its minimum. */
+  retrySoon(): void {
+    this.wakeUp.abort();
+  }
+
+  /** Describes what keeps the cluster below this version, and the remedy. Returns null if nothing is known to. */
+  obstacleTo(version: number): string | null {
+    if (this.submitProblem !== null) return this.submitProblem;
+
+    const { node } = this.parts;
+    const missing = node.configuration().ids.filter((id) => id !== node.id && (this.offers.get(id) ?? 0) < version);
+    if (missing.length === 0) return null;
+    return `it lacks the consent of ${missing.join(', ')}. Run this release on every member, without the maxFormatVersion option, and replace any that is lost`;
   }
 
   warnings(): HealthIssue[] {
-    if (this.problem === null || this.isUpgraded) return [];
-    const detail = `Format version ${this.parts.maxVersion} is not active: ${this.problem}`;
-    return [{ code: 'format-upgrade-pending', detail }];
+    const { maxVersion } = this.parts;
+    const obstacle = this.hasAttempted && !this.isUpgraded ? this.obstacleTo(maxVersion) : null;
+    if (obstacle === null) return [];
+    return [{ code: UPGRADE_PENDING, detail: `Format version ${maxVersion} is not active: ${obstacle}.` }];
   }
 
   close(): void {
     this.closing.abort();
+    this.wakeUp.abort();
   }
 
   private get isUpgraded(): boolean {
     return this.parts.node.formatVersion >= this.parts.maxVersion;
-  }
-
-  /** Whether a call would be the cluster's first, and run at a lower version than this member allows. */
-  private get isFirstCallEarly(): boolean {
-    return !this.isUpgraded && !this.parts.node.hasCommands;
   }
 
   private ownConsent(requested: number): Uint8Array {
@@ -118,47 +123,25 @@ export class FormatUpgrader {
       !this.isUpgraded && !signal.aborted;
       pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)
     ) {
-      await this.attempt(TIMEOUT_MS);
-      await pause(clock, pauseMs, signal);
-    }
-  }
-
-  /** A client's probe precedes its first call, so a quorum is running when the round begins. */
-  private async runFirstRound(): Promise<void> {
-    const { clock } = this.parts;
-    const { signal } = this.closing;
-    const endMs = clock.now() + FIRST_CALL_MS;
-    while (this.isFirstCallEarly && clock.now() < endMs && !signal.aborted) {
-      await this.attempt(endMs - clock.now());
-      if (this.isHeldBack || !this.isFirstCallEarly) break;
+      this.wakeUp = new AbortController();
+      this.submitProblem = await this.upgrade().catch(messageOf);
+      this.hasAttempted = true;
       await pause(clock, MIN_PAUSE_MS, signal);
+      await pause(clock, pauseMs - MIN_PAUSE_MS, this.wakeUp.signal);
     }
-    this.isFirstRoundOver = true;
   }
 
-  /** @param timeoutMs - Timeout for collecting the consents. */
-  private async attempt(timeoutMs: number): Promise<void> {
-    this.problem = await this.upgrade(timeoutMs).catch(messageOf);
-  }
-
-  /** Upgrades to the highest version that all members allow. Resolves with the problem, or with null if there is none. */
-  private async upgrade(timeoutMs: number): Promise<string | null> {
+  /** Upgrades to the highest version that all members allow. Resolves with the problem of its request, or with null. */
+  private async upgrade(): Promise<string | null> {
     const { node, maxVersion } = this.parts;
     const cluster = node.configuration();
-    const offered = await this.collect(cluster, maxVersion, timeoutMs);
-    this.isHeldBack = offered.some(({ version }) => version > 0 && version < maxVersion);
-
+    const offered = await this.collect(cluster, maxVersion, (id, version) => this.offers.set(id, version));
     const common = Math.min(...offered.map(({ version }) => version));
-    if (common > node.formatVersion) {
-      const consents = common === maxVersion ? offered : await this.collect(cluster, common, timeoutMs);
-      const isComplete = consents.every(({ version }) => version === common);
-      const problem = isComplete ? await this.submit(cluster, common, consents) : null;
-      if (problem !== null) return problem;
-    }
+    if (common <= node.formatVersion) return null;
 
-    const missing = cluster.ids.filter((_, position) => offered[position]!.version < maxVersion);
-    if (missing.length === 0) return null;
-    return `it lacks the consent of ${missing.join(', ')}. Run this release on every member, without the maxFormatVersion option, and replace any that is lost.`;
+    const consents = common === maxVersion ? offered : await this.collect(cluster, common);
+    const isComplete = consents.every(({ version }) => version === common);
+    return isComplete ? await this.submit(cluster, common, consents) : null;
   }
 
   /** Resolves with the problem, or with null after the upgrade. */
@@ -166,12 +149,12 @@ export class FormatUpgrader {
     const { node, log } = this.parts;
     const signatures = consents.map(({ signature }) => signature);
     const request = upgradeRequest(version, cluster.epoch, signatures);
-    const { outcome } = await this.within(TIMEOUT_MS, (signal) => node.request(encodeRequest(request), { signal }));
+    const { outcome } = await this.withTimeout((signal) => node.request(encodeRequest(request), { signal }));
     if (outcome === 'too-large') {
-      return `it needs requestBytes of at least ${request.operation.length}. Restore a backup into a cluster with that limit.`;
+      return `it needs requestBytes of at least ${request.operation.length}. Create a cluster with that limit, and restore a backup into it if you have data`;
     }
     if (outcome !== 'applied') {
-      return 'all members consent, but the cluster does not order requests. Check their health.';
+      return 'all members consent, but the cluster does not order requests. Check their health';
     }
 
     if (version > this.loggedVersion) {
@@ -181,9 +164,20 @@ export class FormatUpgrader {
     return null;
   }
 
-  private collect(cluster: Cluster, version: number, timeoutMs: number): Promise<Consent[]> {
-    return this.within(timeoutMs, (signal) =>
-      Promise.all(cluster.ids.map((_, position) => this.consentOf(cluster, position, version, signal))),
+  /** @param onAnswer - Called as each answer arrives, because a silent member delays the result. */
+  private collect(
+    cluster: Cluster,
+    version: number,
+    onAnswer?: (id: NodeId, version: number) => void,
+  ): Promise<Consent[]> {
+    return this.withTimeout((signal) =>
+      Promise.all(
+        cluster.ids.map(async (id, position) => {
+          const consent = await this.consentOf(cluster, position, version, signal);
+          onAnswer?.(id, consent.version);
+          return consent;
+        }),
+      ),
     );
   }
 
@@ -205,8 +199,8 @@ export class FormatUpgrader {
     return { version: 0, signature: NO_CONSENT };
   }
 
-  private within<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  private withTimeout<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const { clock } = this.parts;
-    return withSignal(clock, deadlineIn(clock, timeoutMs, this.closing.signal), work);
+    return withSignal(clock, deadlineIn(clock, TIMEOUT_MS, this.closing.signal), work);
   }
 }

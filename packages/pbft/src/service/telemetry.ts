@@ -8,11 +8,14 @@ import type { PbftNode } from '../driver/pbft-node.js';
 import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from './remedies.js';
 import type { PbftMember } from './types.js';
 
-/** @param stateError - The reason why the last checkpoint could not be encoded, if any. */
+/**
+ * @param stateError - The reason why the last checkpoint could not be encoded, if any.
+ * @param more - The issues that the member's other parts report.
+ */
 export function memberHealth(
   node: PbftNode,
   stateError: string | null,
-  warnings: readonly HealthIssue[],
+  more: Pick<ServiceHealth, 'reasons' | 'warnings'>,
 ): ServiceHealth {
   const health = node.health();
   const reasons: HealthIssue[] = health.reasons.map(({ code, detail }) => ({
@@ -34,11 +37,13 @@ export function memberHealth(
     });
   }
 
+  if (health.live) reasons.push(...more.reasons);
+
   return {
     ...health,
     ready: health.ready && reasons.length === 0,
     reasons,
-    warnings: [...health.warnings, ...warnings],
+    warnings: [...health.warnings, ...more.warnings],
   };
 }
 

@@ -14,6 +14,9 @@ export interface PbftMemberOptions extends Pick<MemberOptions, 'log' | 'metrics'
    * such a difference halts the service. From version 5 on, a command that fails changes nothing. Set it to 5 to keep a
    * rollback to release 0.12.0 possible.
    *
+   * In a cluster that has served no call, this member accepts none before version 5, or before this version if it is
+   * lower. To hold a new cluster below 5, set it on every member.
+   *
    * @defaultValue 6
    */
   readonly maxFormatVersion?: number;

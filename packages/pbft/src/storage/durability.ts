@@ -6,6 +6,7 @@
 import { unreachable } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
 import type { BaseSnapshot } from '../checkpoints/state.js';
+import { RECORDED_VERSION } from '../codec/limits.js';
 import type { Request } from '../message.js';
 import { bodyOf, hasBody } from '../ordering/batches.js';
 import type { PbftState, Slot } from '../state.js';
@@ -34,6 +35,13 @@ function isQueued(marks: readonly PendingWrite[], sequence: number, view: number
     if (mark.type === 'proposal' && mark.sequence === sequence && mark.view === view) return true;
   }
   return false;
+}
+
+/** Queues the record of a service's format version, unless the log has it. */
+export function writeServiceVersion(s: PbftState, version: number): void {
+  if (version < RECORDED_VERSION || version <= s.serviceVersion) return;
+  s.serviceVersion = version;
+  s.queuedWrites.push({ type: 'serviceVersion' });
 }
 
 /** Issues the pending writes in as few `persist` outputs as possible. */
@@ -127,6 +135,9 @@ function addRecords(s: PbftState, mark: PendingWrite, writes: PbftRecord[]): voi
     case 'finalSnapshot':
       writes.push({ type, ...mark.snapshot });
       return;
+    case 'serviceVersion':
+      writes.push({ type, version: s.serviceVersion });
+      return;
     case 'view':
       writes.push({ type, view: mark.view });
       return;
@@ -183,6 +194,7 @@ const headOf = ({ identity, cluster, abstainReason }: PbftState): readonly PbftR
 function allRecords(s: PbftState, base: BaseSnapshot | null): readonly PbftRecord[] {
   const records: PbftRecord[] = s.transitions.map((transition) => ({ type: 'transition', transition }));
   records.push(...headOf(s));
+  if (s.serviceVersion > 0) records.push({ type: 'serviceVersion', version: s.serviceVersion });
 
   // The record may still be in flight, in which case the compaction follows it.
   const pending = s.writesInFlight.flatMap(({ marks }) => marks).findLast((mark) => mark.type === 'finalSnapshot');
@@ -227,6 +239,7 @@ function noteDurable(s: PbftState, mark: PendingWrite): void {
     case 'base':
     case 'checkpoint':
     case 'finalSnapshot':
+    case 'serviceVersion':
     case 'transition':
       return;
     case 'view':

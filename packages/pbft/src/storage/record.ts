@@ -31,4 +31,9 @@ export type PbftRecord = InEpoch &
       }
     /** An epoch has ended. The votes of that epoch are obsolete. Format version 2. */
     | { readonly type: 'transition'; readonly transition: Transition }
+    /**
+     * A service has reached this format version, which is also the record's. It survives compaction, unlike the upgrade
+     * request, so an older release refuses the log before it fails on the snapshot. Format version 6.
+     */
+    | { readonly type: 'serviceVersion'; readonly version: number }
   );

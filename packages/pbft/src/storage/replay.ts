@@ -43,6 +43,8 @@ export interface ReplayedState {
   readonly identity: Identity | null;
   readonly mark: Uint8Array | null;
   readonly hasLostState: boolean;
+  /** 0 if the log has no such record. */
+  readonly serviceVersion: number;
   /** The latest epoch in the log. The view and the slots belong to it. */
   readonly epoch: number;
   /** The transitions, from epoch 0 on. In a corrupted log, they may not reach `epoch`. */
@@ -72,6 +74,7 @@ export function replay(records: readonly StoredRecord[]): ReplayedState {
     identity: null,
     mark: null,
     hasLostState: false,
+    serviceVersion: 0,
     epoch: 0,
     history: [],
     finalSnapshot: null,
@@ -113,6 +116,9 @@ export function replay(records: readonly StoredRecord[]): ReplayedState {
         break;
       case 'forgot':
         past = { ...past, hasLostState: true };
+        break;
+      case 'serviceVersion':
+        past = { ...past, serviceVersion: record.version };
         break;
       case 'view':
         past = { ...past, view: Math.max(past.view, record.view) };

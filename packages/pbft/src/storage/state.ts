@@ -29,6 +29,8 @@ export interface StorageFields {
   durableView: number;
   /** Whether `newView` is on disk. */
   isNewViewDurable: boolean;
+  /** The version in the log's `serviceVersion` record, which may still be pending, or 0 if there is none. */
+  serviceVersion: number;
   /** The position of the last durable record. */
   position: Position;
 
@@ -53,7 +55,7 @@ export interface StorageFields {
 
 /** A pending write. Its record is built from the state at the time when the write is issued. */
 export type PendingWrite =
-  | { readonly type: 'head' | 'checkpoint' }
+  | { readonly type: 'head' | 'checkpoint' | 'serviceVersion' }
   | { readonly type: 'view' | 'newView'; readonly view: number }
   | { readonly type: 'proposal' | 'prepared'; readonly sequence: number; readonly view: number }
   | { readonly type: 'decided'; readonly sequence: number }

@@ -11,6 +11,7 @@ import {
   RECORDS,
   RECORDS_OF_VERSION_2,
   RECORDS_OF_VERSION_3,
+  RECORDS_OF_VERSION_6,
   textsOf,
   textsOfVersion2,
   textsOfVersion3,
@@ -18,6 +19,7 @@ import {
 import frozen from './frozen-v1.json' with { type: 'json' };
 import frozen2 from './frozen-v2.json' with { type: 'json' };
 import frozen3 from './frozen-v3.json' with { type: 'json' };
+import frozen6 from './frozen-v6.json' with { type: 'json' };
 
 const cluster = checkCluster(clusterOf(4));
 const encode = (message: PbftMessage): Uint8Array => encodeMessage(cluster, message);
@@ -41,9 +43,9 @@ describeFormat('messages', {
 describeFormat('records', {
   encode: encodeRecord,
   decode: decodeRecord,
-  samples: { ...RECORDS, ...RECORDS_OF_VERSION_2, ...RECORDS_OF_VERSION_3 },
-  frozen: { ...frozen.records, ...frozen2.records, ...frozen3.records },
-  typeCount: 11,
+  samples: { ...RECORDS, ...RECORDS_OF_VERSION_2, ...RECORDS_OF_VERSION_3, ...RECORDS_OF_VERSION_6 },
+  frozen: { ...frozen.records, ...frozen2.records, ...frozen3.records, ...frozen6.records },
+  typeCount: 12,
   ...FUZZING,
 });
 
@@ -58,7 +60,7 @@ test.each([
 test('a message is rejected in any version other than that of its kind', () => {
   for (const [name, message] of Object.entries(ALL_MESSAGES)) {
     const [own, ...rest] = encode(message);
-    for (const version of [1, 2, 3, 4, 5].filter((each) => each !== own))
+    for (const version of [1, 2, 3, 4, 5, 6].filter((each) => each !== own))
       expect(() => decode(Uint8Array.of(version, ...rest)), name).toThrow(
         expect.objectContaining({ name: 'DecodeError' }),
       );

@@ -14,11 +14,8 @@ import {
   type ConfigurationChange,
   checkCluster,
   decodeRequest,
-  encodeRequest,
-  type Request as SignedRequest,
   type Transition,
 } from '../../src/index.js';
-import { requestFor } from '../../src/keys/approvals.js';
 import { approveChange, verifyHistory } from '../../src/keys/index.js';
 import { operatorHandler } from '../../src/operator/index.js';
 import { encodeOutcome } from '../../src/reply-cache/results.js';
@@ -129,18 +126,6 @@ test('a replica that has lost its disk cannot join again with a key that has sig
   await n1.reconfigure(approvals({ removeClients: ['alice'] }, [1, 2, 5], n1.configuration()));
   const parts = { id: 'n5', key: keyOf(5), transport: memoryNetwork().join('n5'), history: n1.history() };
   await expect(PbftNode.join({ ...cluster.partsOf('n6'), ...parts })).rejects.toThrow('has voted in epoch 1');
-});
-
-test('a change is not submitted until a quorum has confirmed that it supports reconfiguration', async () => {
-  const cluster = await running([]);
-  const node = await cluster.start('n1', 'bootstrap', { resendMs: 1, viewChangeTimeoutMs: 5 });
-  const signed = approvals(REPLACE_N4);
-  const reason = expect.stringContaining('n2, n3, n4 did not confirm');
-  expect(await node.reconfigure(signed)).toEqual({ outcome: 'rejected', reason });
-  expect(await node.request(encodeRequest(requestFor(INITIAL, signed) as SignedRequest))).toEqual({
-    outcome: 'unknown',
-  });
-  expect([node.status().waiting, node['core'].state.slots.size]).toEqual([0, 0]);
 });
 
 describe('given a history', () => {

@@ -4,7 +4,6 @@ import { batchDigest } from '../../src/authentication/digest.js';
 import { healthOf } from '../../src/driver/health.js';
 import { type ConfigurationChange, pbft } from '../../src/index.js';
 import { checkChange } from '../../src/reconfiguration/change.js';
-import { isQuorumUpgraded } from '../../src/reconfiguration/upgrade-check.js';
 import { approved, keyOf } from '../epochs.js';
 import { only, Replica, requestOf, signature, signers, stableOf } from './replica.js';
 
@@ -190,14 +189,10 @@ test('a primary does not propose a request that was queued when its client got a
   expect(answers()).toEqual([undefined, undefined]);
 });
 
-test('a replica confirms a version query, and counts each peer’s confirmation once', () => {
+test('a replica answers a version query, but not the reply', () => {
   const replica = new Replica();
   expect(replica.receive(0, { type: 'versionQuery' })).toEqual(['versionReply']);
-  const isUpgradedAfter = (from: number) => {
-    replica.receive(from, { type: 'versionReply' });
-    return isQuorumUpgraded(replica.s);
-  };
-  expect([0, 0, 3, 7, 1].map(isUpgradedAfter)).toEqual([false, false, false, false, true]);
+  expect(replica.receive(0, { type: 'versionReply' })).toEqual([]);
 });
 
 test.each([

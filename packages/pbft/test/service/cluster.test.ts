@@ -39,7 +39,7 @@ test('a member whose used key has lost its log refuses to start', async () => {
 });
 
 test('a primary that lies about a result is outvoted, and stops at the checkpoint', async () => {
-  const { cluster, run, db } = await start();
+  const { cluster, run, db } = await start({ checkpointSlots: 3 }); // The upgrade, the probe and the call.
   const liar = await run(cluster.restart('n1', { commands: { add: () => 666 } }));
   const closed = new Promise((resolve) => liar.on('closed', resolve));
   expect(await run(db.call.add(0))).toBe(0);
@@ -57,7 +57,7 @@ test('a call does not wait for a member that is disconnected', async () => {
 });
 
 test('refused, failing, oversized and unsupported calls name their cause', async () => {
-  const { cluster, run, db } = await start({ requestBytes: 100, log: () => undefined });
+  const { cluster, run, db } = await start({ requestBytes: 300, log: () => undefined });
   const mallory = await cluster.connect({ name: 'mallory' });
   await expect(run(mallory.call.add(1))).rejects.toMatchObject({
     name: 'NotApplied',
@@ -66,7 +66,7 @@ test('refused, failing, oversized and unsupported calls name their cause', async
   await expect(run(db.call.parse('{'))).rejects.toMatchObject({
     cause: { name: 'SyntaxError', message: expect.stringContaining('JSON') },
   });
-  await expect(db.call.parse('x'.repeat(100))).rejects.toMatchObject({ name: 'NotApplied', code: 'too-large' });
+  await expect(db.call.parse('x'.repeat(300))).rejects.toMatchObject({ name: 'NotApplied', code: 'too-large' });
   await expect(db.with({ stale: true } as object).query.count()).rejects.toThrow('no stale reads');
   expect(() => Reflect.get(db, 'subscribe').count()).toThrow('no subscriptions');
   await expect(Reflect.get(db.call, 'count')()).rejects.toThrow('Use query.count()');
@@ -106,7 +106,7 @@ test('a burst beyond maxQueuedBytes is refused, and exactly the other calls are 
 });
 
 test('health names a state that cannot be serialized', async () => {
-  const { cluster, run, db } = await start({ maxFormatVersion: 4 });
+  const { cluster, run, db } = await start({ maxFormatVersion: 4, checkpointSlots: 3 });
   expect(cluster.member('n1').health().ready).toBe(true);
   await run(db.call.book(5));
   const reasons = [{ code: 'state-not-serializable', detail: expect.stringContaining('state.seats[0]') }];

@@ -63,8 +63,11 @@ test.each([
   { requestBytes: 100, problem: 'requestBytes of at least 257' },
   { requestBytes: 257, problem: 'does not order requests' },
 ])('health explains an upgrade that fails despite all consents: $problem', async ({ requestBytes, problem }) => {
-  const { cluster, run, pass } = await start([], { maxFormatVersion: 3, requestBytes });
-  cluster.partition('n1', 'n2');
+  let isLost = false;
+  const intercept = (_: unknown, deliver: () => void) => void (isLost || deliver());
+  const { cluster, db, run, pass } = await start([], { maxFormatVersion: 3, requestBytes, intercept });
+  await run(db.call.add());
+  isLost = true;
   for (const id of MEMBERS) await run(cluster.restart(id, { maxFormatVersion: 4 }));
   await pass(5_200);
   const warning = { code: 'format-upgrade-pending', detail: expect.stringContaining(problem) };
@@ -72,20 +75,21 @@ test.each([
 });
 
 test('a command whose result differs runs once, and its error and health name the cause', async () => {
-  const { cluster, db, run } = await start(['a', 'b', 'c']);
+  const { cluster, db, run } = await start(['a', 'b', 'c'], { checkpointSlots: 3 });
   await expect(run(db.call.stamp())).rejects.toMatchObject({
     name: 'OutcomeUnknown',
     message: expect.stringContaining('the members disagree'),
   });
   const member = cluster.member('n1');
-  expect(member.node.status().executed).toBe(2); // The first slot holds the client's probe.
+  expect(member.node.status().executed).toBe(3); // The first slots hold the upgrade and the client's probe.
   expect(member.health().reasons).toEqual([
     { code: 'state-diverged', detail: expect.stringContaining('results of commands') },
   ]);
 });
 
 test('a cluster upgrades only once every member consents, and health names the missing one', async () => {
-  const { cluster, run, pass } = await start([], { maxFormatVersion: 3 });
+  const { cluster, db, run, pass } = await start([], { maxFormatVersion: 3 });
+  await run(db.call.add());
   const versions = () => MEMBERS.map((id) => cluster.member(id).formatVersion);
   for (const id of MEMBERS.slice(0, 3)) await run(cluster.restart(id, { maxFormatVersion: 4 }));
   await pass(1_000);

@@ -33,10 +33,23 @@ test.each([300, 2_000])('with resendMs %i, an idle cluster is ready from its sta
 
 test('a member starts without peers, and is ready only for the time that they have to connect', async () => {
   const { cluster, run, pass, unready } = await start();
+  await run((await cluster.connect()).call.add());
   cluster.partition('n4');
   await pass(11_000);
   await run(cluster.restart('n4'));
   expect(unready()).toEqual([]);
   await pass(11_000);
   expect(unready()).toEqual(['n4']);
+});
+
+test('a member that is cut off from a quorum rejects a configuration change at once', async () => {
+  const { cluster, run, pass } = await start();
+  const approvals = ['n1', 'n2', 'n3'].map((id) => cluster.member(id).node.approve({ removeClients: ['alice'] }));
+  cluster.partition('n4');
+  await pass(11_000);
+
+  const { node } = cluster.member('n4');
+  const reason = expect.stringContaining('nothing has arrived from n1, n2, n3');
+  expect(await run(node.reconfigure(approvals))).toEqual({ outcome: 'rejected', reason });
+  expect(node.status().waiting).toBe(0);
 });

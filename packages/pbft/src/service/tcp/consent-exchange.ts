@@ -2,11 +2,8 @@
  * Carries the members' consents to a format upgrade over their ports.
  *
  *     request   2 │ version          reply   a signature, or nothing if the member consents to no upgrade
- *
- * Release 0.11.10 sends no version, and ignores one: it always means version 4.
  */
 import { PortRequester } from '@dsys/transport/port';
-import { UPGRADE_VERSION } from '../../codec/limits.js';
 import { type ConsentExchange, NO_CONSENT } from '../format-upgrader.js';
 import type { Directory } from './directory.js';
 import { ANY_SERVER } from './history-exchange.js';
@@ -24,7 +21,7 @@ export function consentExchangeOf(addresses: readonly string[], { certificate }:
     serve(consent) {
       ownConsent = consent;
     },
-    replyTo: (request) => (request[0] === CONSENT_REQUEST ? ownConsent(request[1] ?? UPGRADE_VERSION) : null),
+    replyTo: (request) => (request[0] === CONSENT_REQUEST && request.length > 1 ? ownConsent(request[1]!) : null),
     async request(position, version, signal) {
       const requester = new PortRequester({ policy: certificate.policy(() => ANY_SERVER) }, null);
       const peer = { id: ANY_SERVER, address: addresses[position]! };

@@ -31,6 +31,7 @@ import { historyReply } from './history-exchange.js';
 import { identifyMember } from './identity.js';
 import { openPathsFile } from './paths-file.js';
 import { peerUpdater } from './peers.js';
+import { PEER_PROTOCOL } from './protocol.js';
 
 /** Options of {@link replicate}, in addition to the service's definition. */
 export interface PbftReplicateOptions extends PbftMemberOptions, Pick<ReplicateOptions, 'admin' | 'signal'> {
@@ -63,7 +64,7 @@ const NOT_A_CLIENT = '';
 /**
  * Starts a member of a Byzantine fault-tolerant service. The same call serves the first start, a restart, a replacement
  * and a restored directory. It resolves once the member listens, without waiting for the others. A replacement first
- * waits for its approval.
+ * waits for its approval. A new cluster runs its first call only after all members have run at the same time.
  *
  * @typeParam C - The commands, by name.
  * @typeParam Async - Inferred, so that the compiler can report an `async` command.
@@ -123,7 +124,7 @@ export async function replicate<S extends object, C extends PbftFunctions<S>, Q 
     opened.push({ close: async () => poison?.close() }, storage);
 
     // Only the log knows the current members, so the transport has no peers until the node has started.
-    const handshake = { clusterId, incarnation: 1, boot: storage.boot, protocol: { min: 1, max: 1 } };
+    const handshake = { clusterId, incarnation: 1, boot: storage.boot, protocol: PEER_PROTOCOL };
     const transport = await port.openTransport({ ...handshake, peers: new Map() });
     member = await startMember(settings, {
       ...{ id, cluster, clients, history, storage, transport, clientTransport, clock, signal, release },
