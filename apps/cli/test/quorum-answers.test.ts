@@ -34,9 +34,6 @@ function current(ring: object = {}, more: object = {}, ids = 'n1 n2 n3') {
 const withoutEpoch = (ring: object = {}, more: object = {}, ids?: string) =>
   current({ epoch: 0, ...ring }, { storeId: null, ...more }, ids);
 
-/** The status of a release up to 0.5. */
-const tooOld = () => current({}, { storeId: undefined });
-
 const pending = (ids: string, step: string) => ({
   step,
   next: ids.split(' '),
@@ -187,11 +184,9 @@ test.each([
   ],
   ['status', current({ ...pending('n1 n2', 'both'), lost: ['n3'] }), 1, 'n3 was declared lost'],
   ['status', current({}, { health: removed, warnings: [unreachable('n9')] }), 0, 'warning by n1: cannot reach n9'],
-  ['status', tooOld(), 1, 'too old for this command: upgrade the node'],
   ['status', current({}, { warnings: [unreachable('n3')] }), 1, 'n3 is unreachable from n1'],
   ['ring', current(), 0, 'store carts, ring 1, epoch 4\n'],
   ['ring', withoutEpoch(), 0, 'store carts, ring 1\n'],
-  ['add n4=n4:7000', tooOld(), 3, 'too old for this command: upgrade the node'],
 ])('%s reports the state of the store (%#)', async (call, status, code, text) => {
   const { out, err, ...ended } = await run(call, [status]);
   expect([ended.code, out + err]).toEqual([code, expect.stringContaining(text)]);

@@ -72,8 +72,8 @@ const REASONS: Readonly<Record<string, string>> = {
 type OperatorClient = Pick<Operators<StatusAtLeast>, 'open' | 'ask'>;
 
 /**
- * Reports the progress of a node's snapshot, and rejects once there has been none for `timeoutMs`. If the node reports
- * no snapshot, as earlier releases never do, each response to a status request counts as progress.
+ * Reports the progress of a node's snapshot, and rejects once there has been none for `timeoutMs`. While the node writes
+ * no snapshot, as when it waits for a quorum or encodes a rescue backup, each response to a status request counts as progress.
  */
 async function watchSnapshot(
   context: Context,

@@ -278,11 +278,6 @@ export type StartupFailedCode =
    */
   | 'initial-changed'
   /**
-   * A member runs a release that is too old to work with this one. Upgrade all members to 0.11.10 first, or stop all
-   * members and upgrade them together.
-   */
-  | 'peer-too-old'
-  /**
    * Replaying the log gave a different state than before, because a command was edited or is not deterministic. Restart
    * with the previous code. If the code is correct, the message explains how to repair the member.
    */

@@ -83,16 +83,13 @@ export type RequestBody =
   | { readonly type: 'prefixes' }
   /** Asks whether a repair waits for the sender. */
   | { readonly type: 'repair'; readonly id: NodeId }
-  /**
-   * Asks whether the node reads large incarnations, as every supported release does; see `release-check.ts`. A Multi-Paxos
-   * leader of 0.11.10 also waits for the reply's `hasStarted` before it admits such a disk.
-   */
+  /** A member of 0.12.0 sends it to each peer, and takes a refusal for a release that is too old. */
   | { readonly type: 'largeIncarnations' }
   | Introduction
   | { readonly type: 'ping' }
   | { readonly type: 'describe' }
   | { readonly type: 'limits' }
-  /** A member of another cluster replies with its view instead. `clusterId` is empty in version 1, which members refuse. */
+  /** A member of another cluster replies with its view instead. Version 1, which names no cluster, is refused. */
   | (CallBody & { readonly clusterId: string });
 
 const REFUSALS = [
@@ -196,7 +193,7 @@ export type ServiceReply =
   | { readonly type: 'unknown' };
 
 const TARGET = { cluster: NAME, to: NAME };
-const CALL = { timeoutMs: f.upTo(60_000), clusterId: f.since(2, RANDOM_ID, '') };
+const CALL = { timeoutMs: f.upTo(60_000), clusterId: RANDOM_ID };
 const VIEW = { clusterId: RANDOM_ID, lastIndex: f.varint, members: PEERS };
 const DIGEST = f.string(32);
 /** A batch can have one result of the maximum size after `MAX_BATCH_RESULT_BYTES` of others. */
@@ -219,8 +216,8 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
     },
   },
   ping: { kind: 3, fields: TARGET },
-  submit: { kind: 4, fields: { ...TARGET, command: PAYLOAD, ticket: TICKET, ...CALL } },
-  query: { kind: 5, fields: { ...TARGET, query: PAYLOAD, stale: f.bool, ...CALL } },
+  submit: { kind: 4, since: 2, fields: { ...TARGET, command: PAYLOAD, ticket: TICKET, ...CALL } },
+  query: { kind: 5, since: 2, fields: { ...TARGET, query: PAYLOAD, stale: f.bool, ...CALL } },
   describe: { kind: 6, since: 2, fields: TARGET },
   introduce: { kind: 7, since: 2, fields: { ...TARGET, id: NAME, ...VIEW } },
   level: { kind: 20, since: 2, fields: TARGET },
@@ -288,8 +285,7 @@ function lowestVersionOf(request: ServiceRequest): number {
   if (request.type === 'prefixes') return 5;
   if (request.type === 'limits') return 4;
   if (request.type === 'poll') return 3;
-  if (request.type === 'describe' || request.type === 'level') return 2;
-  return 'clusterId' in request && request.clusterId !== '' ? 2 : 1;
+  return request.type === 'status' || request.type === 'membership' || request.type === 'ping' ? 1 : 2;
 }
 
 export const encodeRequest = (request: ServiceRequest): Uint8Array =>

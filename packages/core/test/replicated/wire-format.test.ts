@@ -23,8 +23,6 @@ test.each<[string, RequestBody]>([
     '01020473686f70026e31026e3203623a310164010005',
     { type: 'membership', ...peers[0]!, diskId: 'd', isEmpty: true, mayReplace: false, waitedMs: 5 },
   ],
-  ['01040473686f70026e3101070108d00f', { ...submit, clusterId: '' }],
-  ['01050473686f70026e31010901d00f', { ...query, clusterId: '' }],
   ['02040473686f70026e3101070108d00f026331', { ...submit, clusterId: 'c1' }],
   ['02050473686f70026e31010901d00f026331', { ...query, clusterId: 'c1' }],
   ['02060473686f70026e31', { type: 'describe' }],
@@ -57,3 +55,10 @@ test.each<[string, number, ServiceReply]>([
   expect(decodeReply(bytesOf(hex))).toMatchObject(reply);
   expect(encodeReply(reply, version)).toEqual(bytesOf(hex));
 });
+
+test.each(['01040473686f70026e3101070108d00f', '01050473686f70026e31010901d00f'])(
+  'the call %s of version 1 is refused, because it could be meant for another cluster of the same name',
+  (hex) => {
+    expect(() => decodeRequest(bytesOf(hex))).toThrow('kind');
+  },
+);

@@ -8,7 +8,6 @@ import {
   encodeAnswer,
   encodeNodes,
   isMembersRequest,
-  REASONS_VERSION,
   type StoreAnswer,
   type StoreRequest,
 } from './wire-format.js';
@@ -49,12 +48,11 @@ export function clientAdapter(node: QuorumNode): NodeForClients {
 
       const request = decodeRequest(command);
       const answer = await answerOf(node, request, signal);
-      const version = request.version ?? 1;
 
       // The generic client handler has its own replies for these two outcomes, but they cannot carry a reason.
       if (answer.outcome === 'busy') return answer;
-      if (answer.outcome === 'unknown' && (answer.reason === undefined || version < REASONS_VERSION)) return answer;
-      return { outcome: 'applied', answer: encodeAnswer(answer, { version, reads: REASONS_VERSION }) };
+      if (answer.outcome === 'unknown' && answer.reason === undefined) return answer;
+      return { outcome: 'applied', answer: encodeAnswer(answer) };
     },
     read: () =>
       Promise.resolve({ outcome: 'a quorum store does not serve queries; use the client from @dsys/quorum/clients' }),

@@ -1,22 +1,20 @@
 /**
  * Wire format of client requests and responses. They are carried as commands and results of `@dsys/core/clients`.
  *
- *     request   version │ kind │ …
+ *     request   2 │ kind │ …
  *                  1 read    rule │ key │ R, or 0           rule: 0 not a CRDT │ 1 counter │ 2 set │ 3 map
  *                  2 write   rule │ key │ W, or 0 │ sloppy quorum flag │ value or CRDT update? │ context?
- *                  4 list    prefix │ after? │ limit        since version 2
+ *                  4 list    prefix │ after? │ limit
  *     members   1 │ 3                                       requests the member list
- *     response  version │ highest version that the node reads │ outcome │ …
+ *     response  2 │ highest version that the node reads │ outcome │ …
  *                  1 found   count │ values │ context
- *                  2 stored, 3 unavailable, 4 too many siblings: since version 2, reason?
- *                  5 unknown reason?                        since version 2
- *                  6 listed  count │ keys │ next?           since version 2
+ *                  2 stored, 3 unavailable, 4 too many siblings, 5 unknown: reason?
+ *                  6 listed  count │ keys │ next?
  *               1 │ 5 (member list) │ count │ for each: ID │ URL?
  *
  * `?` marks an optional field: `00`, or `01` followed by the value.
  *
- * The client sends version 2. A node also serves version 1, in which a client of 0.11.10 sends its first read, and responds in
- * the version of the request. It refuses a version that it cannot read, without any effect.
+ * The first byte is the format version. A node refuses a version that it cannot read, without any effect.
  */
 import { ByteReader, type ByteWriter, readU8, writerPool, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
@@ -25,11 +23,11 @@ import { MAX_KEY_BYTES, MAX_NODES, MAX_PAGE_KEYS, MAX_SIBLINGS, MAX_VALUE_BYTES,
 import type { CrdtType } from '../configuration/prefix-config.js';
 import type { FailureReason, LimitReason } from '../types.js';
 
-/** The version that introduced reasons and key listings. */
-export const REASONS_VERSION = 2;
+/** The version of requests and their responses. The member list is still in its first version. */
+const CALL_VERSION = 2;
 
-/** A client's request to one node. The default `version` is 1. */
-export type StoreRequest = { readonly version?: number } & (KeyRequest | ListRequest);
+/** A client's request to one node. */
+export type StoreRequest = KeyRequest | ListRequest;
 
 /** A request for one page of keys. */
 export interface ListRequest {
@@ -67,14 +65,7 @@ export type StoreAnswer =
 /** A node's explanation of an outcome. */
 export type Reason = FailureReason | LimitReason | 'no-context';
 
-/** Header of a response: its format version, and the highest version that the node reads. */
-export interface AnswerHead {
-  readonly version: number;
-  readonly reads: number;
-}
-
 const RULES = [null, 'counter', 'set', 'map'] as const;
-const FIRST_OUTCOMES = ['found', 'stored', 'unavailable', 'too-many-siblings'] as const;
 /** The reasons in the order of their codes, which start at 1. Adding one needs a new version. */
 const REASONS: Readonly<Record<Reason, true>> = {
   'no-context': true,
@@ -94,8 +85,14 @@ const NODES_ANSWER = 5;
 const TEXT = f.string(MAX_KEY_BYTES);
 const VALUE = f.ownedBytes(MAX_VALUE_BYTES);
 const VALUES = f.list(VALUE, { maxCount: MAX_SIBLINGS, minItemBytes: 1 });
-const FIRST_OUTCOME = f.oneOf<StoreAnswer['outcome']>(FIRST_OUTCOMES);
-const OUTCOME = f.oneOf([...FIRST_OUTCOMES, 'unknown', 'listed']);
+const OUTCOME = f.oneOf<StoreAnswer['outcome']>([
+  'found',
+  'stored',
+  'unavailable',
+  'too-many-siblings',
+  'unknown',
+  'listed',
+]);
 const REASON = f.nullable(f.oneOf(Object.keys(REASONS) as Reason[]));
 const CURSOR = f.nullable(KEY);
 const KEYS = f.list(KEY, { maxCount: MAX_PAGE_KEYS, minItemBytes: 2 });
@@ -112,17 +109,17 @@ const HEAD: f.Fields<Pick<KeyRequest, 'rule' | 'key' | 'count'>, unknown> = {
   count: f.u8,
 };
 
-const REQUESTS = f.kinds<KeyRequest | ListRequest>('request', {
+const REQUESTS = f.kinds<StoreRequest>('request', {
   read: { kind: 1, fields: HEAD },
   write: { kind: 2, fields: { ...HEAD, standIns: f.bool, value: f.nullable(VALUE), context: f.nullable(VALUE) } },
-  list: { kind: 4, since: REASONS_VERSION, fields: { prefix: TEXT, after: CURSOR, limit: f.upTo(MAX_PAGE_KEYS) } },
+  list: { kind: 4, fields: { prefix: TEXT, after: CURSOR, limit: f.upTo(MAX_PAGE_KEYS) } },
 });
 
 const writerFor = /* @__PURE__ */ writerPool();
 
 /** Encodes a request. */
 export function encodeRequest(request: StoreRequest): Uint8Array {
-  const writer = begin(request.version);
+  const writer = begin(CALL_VERSION);
   writeU8(writer, REQUESTS.kindOf(writer, request));
   REQUESTS.writeFields(writer, request);
   return writer.finish();
@@ -130,18 +127,12 @@ export function encodeRequest(request: StoreRequest): Uint8Array {
 
 /** Decodes a request. Throws `DecodeError` for invalid bytes. */
 export const decodeRequest = (bytes: Uint8Array): StoreRequest =>
-  decode(bytes, REASONS_VERSION, (reader, version) => {
-    const request = REQUESTS.readFields(reader, readU8(reader, 'kind'));
-    return version === VERSION ? request : { version, ...request };
-  });
+  decode(bytes, CALL_VERSION, (reader) => REQUESTS.readFields(reader, readU8(reader, 'kind')));
 
-/** Encodes a response. Version 1 omits the reason, and does not have the outcomes `unknown` and `listed`. */
-export function encodeAnswer(
-  answer: StoreAnswer,
-  { version = VERSION, reads }: Partial<AnswerHead> & Pick<AnswerHead, 'reads'>,
-): Uint8Array {
-  const writer = begin(version);
-  writeU8(writer, reads);
+/** Encodes a response. */
+export function encodeAnswer(answer: StoreAnswer): Uint8Array {
+  const writer = begin(CALL_VERSION);
+  writeU8(writer, CALL_VERSION);
   OUTCOME.write(writer, answer.outcome);
 
   if (answer.outcome === 'found') {
@@ -150,7 +141,7 @@ export function encodeAnswer(
   } else if (answer.outcome === 'listed') {
     KEYS.write(writer, answer.keys);
     CURSOR.write(writer, answer.next);
-  } else if (version >= REASONS_VERSION) {
+  } else {
     REASON.write(writer, answer.reason ?? null);
   }
 
@@ -158,20 +149,18 @@ export function encodeAnswer(
 }
 
 /** Decodes a response. Throws `DecodeError` for invalid bytes. */
-export const decodeAnswer = (bytes: Uint8Array): { readonly answer: StoreAnswer; readonly reads: number } =>
-  decode(bytes, REASONS_VERSION, (reader, version) => {
-    const reads = readU8(reader, 'reads');
-    if (reads < version) throw reader.invalid('reads', `${version} or more`, reads);
-    return { answer: readAnswer(reader, version), reads };
-  });
+export const decodeAnswer = (bytes: Uint8Array): StoreAnswer => decode(bytes, CALL_VERSION, readAnswer);
 
-function readAnswer(reader: ByteReader, version: number): StoreAnswer {
-  const outcome = (version === VERSION ? FIRST_OUTCOME : OUTCOME).read(reader, 'outcome');
+function readAnswer(reader: ByteReader): StoreAnswer {
+  const reads = readU8(reader, 'reads');
+  if (reads < CALL_VERSION) throw reader.invalid('reads', `${CALL_VERSION} or more`, reads);
+
+  const outcome = OUTCOME.read(reader, 'outcome');
   if (outcome === 'found') {
     return { outcome, values: VALUES.read(reader, 'values'), context: VALUE.read(reader, 'context') };
   }
   if (outcome === 'listed') return { outcome, keys: KEYS.read(reader, 'keys'), next: CURSOR.read(reader, 'next') };
-  const reason = version === VERSION ? null : REASON.read(reader, 'reason');
+  const reason = REASON.read(reader, 'reason');
   return reason === null ? { outcome } : { outcome, reason };
 }
 
@@ -184,7 +173,7 @@ export const isMembersRequest = (bytes: Uint8Array): boolean =>
 
 /** Encodes the member list. */
 export function encodeNodes(nodes: StoreNodes): Uint8Array {
-  const writer = begin();
+  const writer = begin(VERSION);
   writeU8(writer, NODES_ANSWER);
   MEMBERS.write(writer, nodes);
   return writer.finish();
@@ -197,15 +186,16 @@ export const decodeNodes = (bytes: Uint8Array): StoreNodes =>
     return MEMBERS.read(reader, 'nodes');
   });
 
-function begin(version: number = VERSION): ByteWriter {
+function begin(version: number): ByteWriter {
   const writer = writerFor(0);
   f.writeFormatVersion(writer, version);
   return writer;
 }
 
-function decode<T>(bytes: Uint8Array, highest: number, read: (reader: ByteReader, version: number) => T): T {
+function decode<T>(bytes: Uint8Array, version: number, read: (reader: ByteReader) => T): T {
   const reader = new ByteReader(bytes);
-  const value = read(reader, f.readFormatVersion(reader, highest));
+  f.readExpected(reader, 'version', f.u8, version);
+  const value = read(reader);
   reader.end();
   return value;
 }

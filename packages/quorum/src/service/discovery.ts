@@ -27,20 +27,12 @@ interface Discovered {
   readonly initial: InitialSettings;
 }
 
-export async function discover(
-  settings: Settings,
-  sender: shared.Sender,
-  waits: shared.WaitLog,
-  releaseCheck: shared.ReleaseCheck,
-): Promise<Discovered> {
+export async function discover(settings: Settings, sender: shared.Sender, waits: shared.WaitLog): Promise<Discovered> {
   const { id, name, members, create, replication } = settings;
   if (members.length === 1 && create !== 'if-all-empty') throw shared.createRequired(id);
 
   for (;;) {
-    const [answers] = await Promise.all([
-      shared.askAll(sender, shared.mergePeers(id, members), { type: 'status' }),
-      releaseCheck.tick(),
-    ]);
+    const answers = await shared.askAll(sender, shared.mergePeers(id, members), { type: 'status' });
     sender.signal.throwIfAborted();
     shared.checkAccepted(name, answers);
 

@@ -48,7 +48,6 @@ export class Member {
   private readonly sender: shared.Sender;
   private readonly waits: shared.WaitLog;
   private readonly splits: shared.SplitDetector;
-  private readonly releaseCheck: shared.ReleaseCheck;
   private record: shared.DiskRecord | null = null;
   private running: { readonly node: QuorumNode; readonly transport: Transport } | null = null;
   private initial: InitialSettings | null = null;
@@ -75,12 +74,6 @@ export class Member {
     shared.observeReadiness(this.metrics, () => this.health());
     this.sender = { name: settings.name, network, clock, signal: this.signal };
     this.waits = new shared.WaitLog(clock, settings.log, settings.id);
-    this.releaseCheck = new shared.ReleaseCheck({
-      settings,
-      sender: this.sender,
-      lifeCycle: this.lifeCycle,
-      peers: () => shared.mergePeers(settings.id, this.running === null ? settings.members : this.list()),
-    });
 
     this.splits = new shared.SplitDetector({
       settings,
@@ -98,7 +91,6 @@ export class Member {
     network.serve(
       shared.listenerFor(settings, (request, credential) => {
         if (request.type === 'introduce') return this.onIntroduction(request, credential);
-        // The request of a peer's `ReleaseCheck`.
         if (request.type === 'largeIncarnations') return { type: 'largeIncarnations', hasStarted: true };
         if (request.type === 'prefixes') return this.addedPrefixes();
         return request.type === 'status' ? this.status() : shared.refusal('wrong-cluster', 'it is a quorum store');
@@ -154,7 +146,7 @@ export class Member {
     if (this.lifeCycle.isClosing) return { ...own, ready: false };
     if (this.lifeCycle.isReady) {
       const splits = [...this.splits.warnings(), ...shared.splitWarnings(this.settings, this.list())];
-      const warnings = [...own.warnings, ...splits, ...this.releaseCheck.warnings(), ...this.admission.warnings()];
+      const warnings = [...own.warnings, ...splits, ...this.admission.warnings()];
       return { ...own, warnings };
     }
     return { ...own, ready: false, reasons: [{ code: 'starting', detail: `waiting for ${this.waits.reason}` }] };
@@ -279,7 +271,7 @@ export class Member {
 
   private async createRecord(): Promise<shared.DiskRecord> {
     this.isDiscovering = true;
-    const { nodes, initial } = await discover(this.settings, this.sender, this.waits, this.releaseCheck);
+    const { nodes, initial } = await discover(this.settings, this.sender, this.waits);
     this.initial = initial;
     this.isDiscovering = false;
     const record = recordOf(this.settings, nodes);
@@ -326,17 +318,13 @@ export class Member {
     }
 
     const down = this.list().filter(({ isDown }) => isDown);
-    for (const { id } of down) this.releaseCheck.forget(id);
     await this.askPeers(down);
     if (isRestored(this.record)) await this.checkRestoreWhileServing();
   }
 
-  /** Checks the members' releases, and stops the node if one of `peers` knows that it was removed. Returns their statuses. */
+  /** Stops the node if one of `peers` knows that it was removed. Returns their statuses. */
   private async askPeers(peers: readonly Peer[]): Promise<Map<string, shared.Answer>> {
-    const [{ statuses, isRemoved }] = await Promise.all([
-      checkPeers(this.sender, this.node, this.view(), peers),
-      this.releaseCheck.tick(),
-    ]);
+    const { statuses, isRemoved } = await checkPeers(this.sender, this.node, this.view(), peers);
     if (isRemoved) await this.lifeCycle.stop('removed', shared.removed(this.settings.id));
     return statuses;
   }

@@ -294,30 +294,20 @@ const REQUESTS = [
   { type: 'write', key: 'x', rule: 'set', count: 3, standIns: true, value, context: null },
   { type: 'write', key: 'x', rule: null, count: 0, standIns: false, value: null, context: value },
 ];
-const ANSWERS = [
-  { answer: { outcome: 'found', values: [value], context: value }, reads: 1 },
-  { answer: { outcome: 'stored' }, reads: 2 },
+const LISTINGS = [
+  { type: 'list', prefix: '', after: null, limit: 100 },
+  { type: 'list', prefix: 'a', after: 'ab', limit: 1_000 },
 ];
-test('client format version 1 matches its frozen bytes', () => {
-  const hex = (all) => all.map((each) => Buffer.from(each).toString('hex'));
-  expect({
-    requests: hex(REQUESTS.map(encodeRequest)),
-    answers: hex(ANSWERS.map(({ answer, reads }) => encodeAnswer(answer, { reads }))),
-    nodes: hex([
-      MEMBERS_REQUEST,
-      encodeNodes([
-        { id: 'n1', url: 'https://n1' },
-        { id: 'n2', url: null },
-      ]),
-    ]),
-  }).toEqual(frozen.clients);
+const hex = (encoded) => Buffer.from(encoded).toString('hex');
+
+test('the member list matches its frozen bytes', () => {
+  const nodes = [
+    { id: 'n1', url: 'https://n1' },
+    { id: 'n2', url: null },
+  ];
+  expect([MEMBERS_REQUEST, encodeNodes(nodes)].map(hex)).toEqual(frozen.clients.nodes);
 });
 
-const REQUESTS_2 = [
-  { ...REQUESTS[0], version: 2 },
-  { type: 'list', version: 2, prefix: '', after: null, limit: 100 },
-  { type: 'list', version: 2, prefix: 'a', after: 'ab', limit: 1_000 },
-];
 const REASONS = [
   'no-context',
   'sibling-limit',
@@ -329,34 +319,50 @@ const REASONS = [
   'prefix-reserved',
   'upgrade-required',
 ];
-const ANSWERS_2 = [
+const ANSWERS = [
   { outcome: 'stored' },
   { outcome: 'listed', keys: ['a', 'b'], next: 'b' },
   ...REASONS.map((reason) => ({ outcome: 'unknown', reason })),
 ];
 test('client format version 2 matches its frozen bytes', () => {
-  const hex = (encoded) => Buffer.from(encoded).toString('hex');
-  expect(REQUESTS_2.map(encodeRequest).map(hex)).toEqual(['020100017802', '0204000064', '0204016101026162e807']);
-  const answers = ANSWERS_2.map((answer) => encodeAnswer(answer, { version: 2, reads: 2 }));
+  expect([REQUESTS[0], ...LISTINGS].map(encodeRequest).map(hex)).toEqual([
+    '020100017802',
+    '0204000064',
+    '0204016101026162e807',
+  ]);
+  const answers = ANSWERS.map(encodeAnswer);
   expect(answers.map(hex)).toEqual([
     '02020200',
     '0202060201610162010162',
     ...REASONS.map((_, i) => `020205010${i + 1}`),
   ]);
-  expect(answers.map((each) => decodeAnswer(each).answer)).toEqual(ANSWERS_2);
+  expect(answers.map(decodeAnswer)).toEqual(ANSWERS);
+  expect(REQUESTS.map(encodeRequest).map(hex)).toEqual(frozen.clients.requests.map((v1) => `02${v1.slice(2)}`));
 });
 
-test('version 1 rejects the requests and outcomes of version 2', () => {
-  expect(() => decodeRequest(Uint8Array.of(1, 4, 0, 0, 100))).toThrow('kind');
-  expect(() => decodeAnswer(Uint8Array.of(1, 2, 6, 0, 0))).toThrow('outcome');
+test('requests and answers of version 1 are refused', () => {
+  for (const v1 of frozen.clients.requests) expect(() => decodeRequest(Buffer.from(v1, 'hex'))).toThrow('version');
+  for (const v1 of frozen.clients.answers) expect(() => decodeAnswer(Buffer.from(v1, 'hex'))).toThrow('version');
 });
+
+test('an answer is accepted from a node that reads a later version, but not an earlier one', () => {
+  expect(decodeAnswer(Uint8Array.of(2, 3, 2, 0))).toEqual({ outcome: 'stored' });
+  expect(() => decodeAnswer(Uint8Array.of(2, 1, 2, 0))).toThrow('reads');
+});
+
+/** The second byte is the highest version that the node reads, which the client does not keep. */
+const answerCodec = {
+  encode: ({ answer, reads }) => encodeAnswer(answer).with(1, reads),
+  decode: (bytes) => ({ answer: decodeAnswer(bytes), reads: bytes[1] }),
+  samples: [{ outcome: 'found', values: [value], context: value }, ...ANSWERS.slice(0, 3)].map((answer) => ({
+    answer,
+    reads: 2,
+  })),
+};
 
 describe.each([
-  ['requests', { encode: encodeRequest, decode: decodeRequest, samples: [...REQUESTS, ...REQUESTS_2] }],
-  [
-    'answers',
-    { encode: ({ answer, reads }) => encodeAnswer(answer, { reads }), decode: decodeAnswer, samples: ANSWERS },
-  ],
+  ['requests', { encode: encodeRequest, decode: decodeRequest, samples: [...REQUESTS, ...LISTINGS] }],
+  ['answers', answerCodec],
 ])('%s', (_what, codec) => {
   for (const { name, check } of codecLaws(codec, { runs: 10 })) test(name, check);
 });

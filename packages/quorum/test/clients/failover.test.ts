@@ -36,7 +36,7 @@ function mocked(respond, options = {}) {
   return open({ nodes: { n1: '', n2: '' }, transport: { isAuthenticated: false, request }, ...options });
 }
 const reply = (fields) => ({ type: 'reply', bytes: encodeReply(fields) });
-const UNAVAILABLE = reply({ type: 'answered', bytes: encodeAnswer({ outcome: 'unavailable' }, { reads: 1 }) });
+const UNAVAILABLE = reply({ type: 'answered', bytes: encodeAnswer({ outcome: 'unavailable' }) });
 
 describeWith([OPENSSL], 'over TLS', () => {
   test('a write fails over from a node whose certificate has expired', { tags: 'extended' }, async () => {

@@ -124,8 +124,7 @@ test('a waiting node asks its peers once per second, and not again right after i
   const joining = s.start('n2', ['n1', 'n2']);
   await s.clock.settle();
   expect(await s.isPendingAfter(2_500, joining)).toBe(true);
-  // The discovery also checks the release of the peer, once.
-  expect(times.map((ms) => Math.round(ms / 1_000))).toEqual([0, 0, 1, 2]);
+  expect(times.map((ms) => Math.round(ms / 1_000))).toEqual([0, 1, 2]);
 });
 
 test.each([

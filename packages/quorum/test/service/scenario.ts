@@ -22,8 +22,6 @@ export function scenario(common: object = {}, wrap = (transport: Transport, _clo
   const disks = new Map<string, MemoryDisk>();
   const processes = new Map<string, { member: Member; storage: MemoryStorage; transport: Transport }>();
   const wallOffsetMs: Record<string, number> = {};
-  /** The nodes that imitate an older release, which cannot decode requests above this wire version. */
-  const maxWireVersions: Record<string, number> = {};
   const operator = shared.networkOver(peers.join('operator'), 1);
 
   async function crash(id: string) {
@@ -48,9 +46,6 @@ export function scenario(common: object = {}, wrap = (transport: Transport, _clo
       nextTurn: (turn) => clock.nextTurn(turn),
     };
     const network = shared.networkOver(transport, random());
-    const { serve } = network;
-    const asDecoded = (body: Uint8Array) => (body[0]! > (maxWireVersions[id] ?? 127) ? Uint8Array.of(127) : body);
-    network.serve = (listener) => serve((body, credential) => listener(asDecoded(body), credential));
     const member = new Member(settings, { storage, clock: ownClock, random, network });
     processes.set(id, { member, storage, transport });
     await member.start();
@@ -76,7 +71,6 @@ export function scenario(common: object = {}, wrap = (transport: Transport, _clo
     peers,
     disks,
     wallOffsetMs,
-    maxWireVersions,
     start,
     crash,
     member,

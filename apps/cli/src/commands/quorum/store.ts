@@ -23,19 +23,10 @@ export interface Responder {
   readonly status: Status;
 }
 
-const TOO_OLD = 'its release is too old for this command: upgrade the node, or use the dsys of its release';
-
 /** The admin API of a store's nodes. */
 export class StoreOperators extends Operators<Status, Changed> {
   constructor(context: Context, options: OperatorOptions) {
     super(context, 'quorum', options);
-  }
-
-  /** Reports a node as a problem if its status lacks fields that the commands read. `storeId` is the latest of them. */
-  override async survey(urls?: readonly string[]): Promise<Found<Status>[]> {
-    return (await super.survey(urls)).map((found) =>
-      found.status === null || 'storeId' in found.status ? found : { url: found.url, status: null, problem: TOO_OLD },
-    );
   }
 }
 

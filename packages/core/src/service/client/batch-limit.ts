@@ -3,7 +3,7 @@
  * calls, so that it starts to batch after an upgrade. An outdated value is safe, because members validate every batch.
  */
 
-import { type Answer, ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.js';
+import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.js';
 import type { ClientRoutes } from './client-routes.js';
 
 const REFRESH_MS = 10_000;
@@ -25,11 +25,10 @@ export class BatchLimit {
     return this.maxBytes;
   }
 
-  /** Asks the client's current member, and returns its answer. It never rejects. */
-  async refresh(): Promise<Answer> {
+  /** Asks the client's current member. It never rejects. */
+  async refresh(): Promise<void> {
     this.refreshAt = this.sender.clock.now() + REFRESH_MS;
     const answer = await ask(this.sender, this.routes.current, { type: 'limits' }, QUERY_TIMEOUT_MS);
     if (answer.type === 'limits') this.maxBytes = answer.maxBatchBytes;
-    return answer;
   }
 }

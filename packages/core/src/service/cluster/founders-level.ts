@@ -33,7 +33,8 @@ const RECORDS = f.kinds<LevelRecord>('record', {
   foundersLevel: { kind: 1, fields: { clusterId: RANDOM_ID, level: f.positive } },
 });
 
-const isFromOlderRelease = (answer: Answer | undefined): boolean =>
+/** Whether the request was refused by a release that does not know its wire version. */
+const isVersionRefusal = (answer: Answer | undefined): boolean =>
   answer?.type === 'refused' && answer.reason === 'bad-request';
 
 /** Returns the level that the creator records, or null unless all other founders have answered from their listed disks. */
@@ -45,7 +46,7 @@ export function lowestLimit(
   let level = ownLimit;
   for (const { id, diskId } of others) {
     const answer = answers.get(id);
-    if (isFromOlderRelease(answer)) return NO_LEVEL;
+    if (isVersionRefusal(answer)) return NO_LEVEL;
     if (answer?.type !== 'foundersLevel' || answer.diskId !== diskId) return null;
     level = Math.min(level, answer.maxLevel);
   }
@@ -57,7 +58,7 @@ export function adoptedLevel(clusterId: string, answers: ReadonlyMap<string, Ans
   for (const answer of answers.values()) {
     if (answer.type === 'foundersLevel' && answer.clusterId === clusterId) return answer.recordedLevel;
   }
-  return [...answers.values()].some(isFromOlderRelease) ? NO_LEVEL : null;
+  return [...answers.values()].some(isVersionRefusal) ? NO_LEVEL : null;
 }
 
 /** Returns the stored level of a cluster. A damaged file counts as none, because the floor's rules are safe without it. */

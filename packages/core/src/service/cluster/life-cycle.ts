@@ -19,8 +19,6 @@ export interface Shutdown {
 export class LifeCycle {
   /** Whether the member has started, and is not shutting down. */
   isReady = false;
-  /** Whether `start` has yet to succeed or fail. */
-  isStarting = true;
   private readonly stopping = new AbortController();
   /** Aborted when the member stops. */
   readonly signal: AbortSignal = this.stopping.signal;
@@ -43,7 +41,7 @@ export class LifeCycle {
   /** Runs the member's start-up. If that fails, or the `signal` option aborts it, the member shuts down. */
   async start<T>(startUp: () => Promise<T>): Promise<T> {
     const { signal } = this.settings;
-    const unsubscribe = signal && onAbort(signal, () => this.abortStart(signal.reason));
+    const unsubscribe = signal && onAbort(signal, () => this.stopping.abort(signal.reason));
     try {
       const result = await startUp();
       this.signal.throwIfAborted();
@@ -54,14 +52,8 @@ export class LifeCycle {
       await this.stop('closed', null);
       throw cause;
     } finally {
-      this.isStarting = false;
       unsubscribe?.();
     }
-  }
-
-  /** Makes `start` reject with this reason. Call it only while the member is starting. */
-  abortStart(reason: unknown): void {
-    this.stopping.abort(reason);
   }
 
   /** Runs a task until the member stops. An error stops the member. */

@@ -44,7 +44,6 @@ describe('routes', () => {
 
   test.each<[string, Replies, unknown]>([
     ['one is ready', { n1: starting, n2: own }, undefined],
-    ['one is too old, and none is ready', { n1: starting, n2: UNKNOWN_VERSION }, 'StartupFailed peer-too-old'],
     ['one is too old, and one is ready', { n1: UNKNOWN_VERSION, n2: own }, undefined],
     ['none is ready', { n1: starting, n2: refusal('unavailable') }, 'NotApplied timeout'],
     ['none is reachable', {}, 'NotApplied timeout'],

@@ -9,7 +9,7 @@ import {
 } from '../../../src/service/member/leader-tasks.js';
 import { PendingRemovals } from '../../../src/service/member/pending-removals.js';
 import type { Configuration } from '../../../src/service/protocol.js';
-import { peers, registryOf, scriptedNetwork } from '../fakes.js';
+import { peers, registryOf } from '../fakes.js';
 
 interface Situation {
   n2?: Partial<RegisteredMember>;
@@ -35,7 +35,6 @@ function leaderIn(situation: Situation) {
     clusterId: 'c',
     silenceMs: 2_000,
     levels: { objectionTo: async () => null },
-    sender: scriptedNetwork(() => ({ type: 'largeIncarnations', hasStarted: false })).sender,
     node: {
       status: () => ({
         leader: now.leader,

@@ -1,0 +1,19 @@
+/** The release numbers in the TCP handshake. `docs/releasing.md` has the steps for a new release. */
+import { expect, test } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
+import { PEER_PROTOCOL } from '../../src/service/tcp-protocol.js';
+
+/** Release `RELEASES[i]` has the number `i + 1`. Number 1 also stands for all earlier releases. Only append to this list. */
+const RELEASES = ['0.11.10', '0.12.0', '0.13.0'];
+
+const seriesOf = (release: string) => release.slice(0, release.lastIndexOf('.'));
+
+test("the package's version has a release number, and members announce the latest one", () => {
+  expect(RELEASES.slice(-2), 'add this version, and raise PEER_PROTOCOL.max').toContain(manifest.version);
+  expect(PEER_PROTOCOL.max).toBe(RELEASES.length);
+});
+
+test('members accept the latest release of the previous minor version, and no release of an earlier one', () => {
+  const [previous] = [...new Set(RELEASES.map(seriesOf))].slice(-2);
+  expect(seriesOf(RELEASES[PEER_PROTOCOL.min - 1]!)).toBe(previous);
+});
