@@ -9,7 +9,7 @@ import { handlersOf } from '../../../packages/core/src/replicated/definition.js'
 import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
 import { bank } from '../sharded-bank.js';
 import { deployment, MANUAL } from './deployment.js';
-import { servingAtLevel6 } from './old-level.js';
+import { serveAtLevel6 } from './old-level.js';
 import { PROTOCOL_NAMES } from './scenario.js';
 import { shardedBank } from './sharded-cluster.js';
 import { IDS, virtualTime } from './virtual-cluster.js';
@@ -131,17 +131,17 @@ test.each(PROTOCOL_NAMES)('on %s, a loss in any value of one shard stops all sha
 test.each([
   ['has its own copy of', 7, false],
   ['shares', 6, true],
-])("the state %s a constant in a migration's result at format level %i", async (_, maxFormatLevel, isShared) => {
+])("the state %s a constant in a migration's result at format level %i", async (_, level, isShared) => {
   const plan = { name: 'free' };
-  const old = servingAtLevel6();
-  const s = await cluster({ maxFormatLevel });
-  await s.until(() => s.member('n1').status().formatLevel.active === maxFormatLevel);
+  const restoreFloor = level === 6 ? serveAtLevel6() : null;
+  const s = await cluster({ maxFormatLevel: 7 });
+  await s.until(() => s.member('n1').status().formatLevel.active === level);
   const next = release((state) => ({ ...state, plan, same: plan }));
   await s.deploy(next);
   await s.activate();
   await s.run(Promise.all(IDS.map(s.crash)));
-  const upgraded = { ...next, ...old.upgrade() };
-  await s.run(Promise.all(IDS.map((id) => s.start(id, upgraded)))); // They replay the activation.
+  restoreFloor?.();
+  await s.run(Promise.all(IDS.map((id) => s.start(id, { ...next })))); // They replay the activation.
   await s.advance(200);
 
   for (const id of IDS) {

@@ -1,7 +1,7 @@
 /** A command that succeeded on 0.11.10 must not lose its writes because a ring or sketch now refuses its call. */
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { servingAtLevel6 } from './old-level.js';
+import { serveAtLevel6 } from './old-level.js';
 import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
 
 const withSketch = (use: () => unknown) => ({
@@ -21,10 +21,12 @@ const UNCHECKED = { members: ['n1'], checkIntervalMs: 0 };
 describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
   /** Starts a cluster at level 6. `upgrade` restarts it on this release, which replays its log. */
   async function oldCluster(options: object = {}) {
-    const old = servingAtLevel6();
-    const started = await virtualCluster(testCluster, { ...UNCHECKED, ...old.options, ...options });
-    const upgrade = (changes: object = {}) =>
-      started.run(started.cluster.restart('n1', { ...old.upgrade(), ...changes }));
+    const restoreFloor = serveAtLevel6();
+    const started = await virtualCluster(testCluster, { ...UNCHECKED, ...options });
+    function upgrade(changes: object = {}) {
+      restoreFloor();
+      return started.run(started.cluster.restart('n1', changes));
+    }
     return { ...started, upgrade };
   }
 
@@ -58,14 +60,22 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     ]);
   });
 
-  test.each([
-    ['a later state check confirms the outcome', { checkIntervalMs: 200 }],
-    ['the entry is a transaction', { maxFormatLevel: 7 }],
-  ])('a replay starts if %s', async (_, options) => {
-    const { run, advance, member, upgrade } = await oldCluster({ ...MISSPELT, ...options });
+  test('a replay starts if a later state check confirms the outcome', async () => {
+    const { run, advance, member, upgrade } = await oldCluster({ ...MISSPELT, checkIntervalMs: 200 });
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
     await advance(2_000);
     await upgrade();
+    expect(await run(member('n1').query.count())).toBe(0);
+  });
+
+  test('a replay starts if the entry is a transaction', async () => {
+    const { cluster, run, member } = await virtualCluster(testCluster, {
+      ...UNCHECKED,
+      ...MISSPELT,
+      maxFormatLevel: 7,
+    });
+    await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
+    await run(cluster.restart('n1'));
     expect(await run(member('n1').query.count())).toBe(0);
   });
 

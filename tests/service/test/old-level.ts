@@ -5,9 +5,10 @@
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { onTestFinished, vi } from 'vitest';
 import { manifestsOf } from '../../../packages/core/src/replicated/definition.js';
-import * as formatLevels from '../../../packages/core/src/replicated/format-level.js';
 import { decodeCallResult, encodeCall } from '../../../packages/core/src/replicated/log-format.js';
 import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
+import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.js';
+import { LevelNegotiation } from '../../../packages/core/src/service/member/level-negotiation.js';
 import { type Scenario, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
 
@@ -81,18 +82,20 @@ export async function clusterAtLevel(protocol: Parameters<typeof scenario>[0], l
 }
 
 /**
- * Lets members serve at level 6, as those of 0.12.0 do with the returned options, so that a test can write such a log
- * through the service's API. The floor is back after `upgrade()`, or when the test ends.
+ * Lets members serve at level 6, as those of 0.12.0 do with `maxFormatLevel: 6`, so that a test can write such a log through
+ * the service's API. It lasts until the test ends, or calls the returned function.
  */
-export function servingAtLevel6() {
-  const floor = vi.spyOn(formatLevels, 'MIN_FORMAT_LEVEL', 'get').mockReturnValue(6 as never);
-  onTestFinished(() => floor.mockRestore());
-  return {
-    options: { maxFormatLevel: 6 },
-    /** Returns the options with which members restart on this release. */
-    upgrade() {
-      floor.mockRestore();
-      return { maxFormatLevel: undefined };
-    },
+export function serveAtLevel6(): () => void {
+  const spies = [
+    vi.spyOn(FormatFloor.prototype, 'targetLevel').mockReturnValue(6),
+    vi.spyOn(FormatFloor.prototype, 'isReached', 'get').mockImplementation(function (this: FormatFloor) {
+      return this.context.registry().formatLevel >= 6;
+    }),
+    vi.spyOn(LevelNegotiation.prototype, 'isNegotiating', 'get').mockReturnValue(false),
+  ];
+  const restore = () => {
+    for (const spy of spies) spy.mockRestore();
   };
+  onTestFinished(restore);
+  return restore;
 }

@@ -8,7 +8,7 @@ import * as raft from '@dsys/raft/service-testing';
 import { defineSharded } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { bank } from '../sharded-bank.js';
-import { servingAtLevel6 } from './old-level.js';
+import { serveAtLevel6 } from './old-level.js';
 import { PAYMENTS } from './payments.js';
 import { shardedBank } from './sharded-cluster.js';
 import { virtualTime } from './virtual-cluster.js';
@@ -157,7 +157,8 @@ describe('on shards', () => {
   });
 
   test('a log of format level 6 stores a lossy value without its lost part', async () => {
-    const { run, db, balances } = await shardedBank(servingAtLevel6().options, 'Raft', definition);
+    serveAtLevel6();
+    const { run, db, balances } = await shardedBank({}, 'Raft', definition);
     await run(db.at('ada').store('Map'));
     expect(await balances()).toEqual([0, 0]);
   });
