@@ -52,7 +52,6 @@ export class Crowd {
       if (link.previous !== null) {
         waiter.onWait?.();
         await shared.whenAborted(link.turn.signal);
-        waiter.signal.throwIfAborted();
       }
 
       return await this.#outlastRivals(waiter, place, arrival);

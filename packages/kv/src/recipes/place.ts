@@ -81,5 +81,6 @@ export async function confirmPlace(
   if (!succeeded) throw new LeaseEnded('key-deleted');
 
   const { entries } = responses[0] as RangeResponse;
-  return { isRivalQueued: rival !== undefined && entries.some(isVersionOf(rival.createRevision, rival.lease)), revision };
+  const isRivalQueued = rival !== undefined && entries.some(isVersionOf(rival.createRevision, rival.lease));
+  return { isRivalQueued, revision };
 }

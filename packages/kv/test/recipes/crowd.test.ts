@@ -220,6 +220,17 @@ describe('a crowd', () => {
     expect(waiter.value).toMatchObject({ token: holder.token + SEARCHERS + 1 });
   });
 
+  test('serves a waiter at once if the queue ahead of it is empty when it is listed', async () => {
+    const { kv, inject, sleep, holder, dismissSearchers, elapse, finish } = await behindSearchers();
+    inject(isListing, (send) => sleep(300).then(send));
+    const waiter = track(kv.lock('l'));
+    await elapse(50);
+    dismissSearchers();
+    await finish(holder.release());
+    await elapse(400);
+    expect(waiter.value).toBeDefined();
+  });
+
   test('fails only the waiter whose listing is refused', async () => {
     const { kv, inject, holder, dismissSearchers, finish } = await behindSearchers();
     inject(isListing, failBefore(FULL));
@@ -260,7 +271,7 @@ describe('a crowd', () => {
 test.each([2, SEARCHERS + 2])('%i waiters whose watches stay silent get the lock after a TTL each', async (count) => {
   const { store, instance, finish, elapse } = await virtualInstances();
   const { kv } = instance('a', {
-    watch: (request, options) => store.backend.watch({ ...request, key: Uint8Array.of(1) }, options),
+    watch: (_request, options) => store.backend.watch({ key: Uint8Array.of(1) }, options),
   });
   const holder = await finish(store.lock('l'));
   const served = times(count, (i) => kv.withLock('l', () => i, { ttlSeconds: 1 }));
