@@ -176,6 +176,17 @@ describe('original() in a query', () => {
     expect(isFast(runner, 'records')).toBe(true);
   });
 
+  test('searches a large part once, while commands only add new plain data to it', () => {
+    let searches = 0;
+    const is = (value: object) => ++searches > 0 && value instanceof SavingQueue;
+    const counted = { is, toBytes: refuse, fromBytes: refuse, beginSavepoint: refuse };
+    const runner = runnerOf({ records: [...records(), new SavingQueue()] }, { counted, queue: Queue });
+
+    expect(isFast(runner, 'records')).toBe(true);
+    call(runner, (state) => state.records.push({ n: 0 }));
+    expect([isFast(runner, 'records'), searches]).toEqual([true, 1]);
+  });
+
   test('works after the query has read an instance', () => {
     const runner = runnerOf({ queue: new Queue(), list: [] }, TYPES);
     expect(runner.read(({ queue, list }) => queue.items && original(list) !== list)).toBe(true);

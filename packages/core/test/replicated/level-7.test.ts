@@ -33,6 +33,11 @@ describe('at format level 7', () => {
     expect(state.bytes).toHaveLength(0);
   });
 
+  test('a command gets the stored Date itself', () => {
+    const since = new Date(5);
+    expect(call(level7RunnerOf([since]), ([date]) => date === since)).toBe(true);
+  });
+
   test.each<[(state) => unknown, RegExp]>([
     [(s) => Object.freeze(s.list), /because it was frozen or sealed\. Freeze a copy instead\.$/],
     [(s) => serialize(s.set), /: Symbol\(a Map or Set of the replicated state\) could not be cloned\.$/],

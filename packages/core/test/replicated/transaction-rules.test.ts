@@ -3,11 +3,12 @@ import { serialize } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { refuseInsideCommand } from '../../src/replicated/running-command.js';
+import { draftOf } from '../../src/replicated/transactions/draft.js';
 import { original } from '../../src/replicated/transactions/original.js';
 import { contentsOf } from '../../src/values/contents.js';
 import { encodeLosslessly } from '../../src/values/values.js';
 import { Queue, SavingQueue, TYPES } from './instance-types.js';
-import { bytesOf, call, FACTS, runnerOf } from './runner.js';
+import { bytesOf, call, FACTS, level7RunnerOf, runnerOf } from './runner.js';
 
 const PLAIN = 'Use JSON values, Map, Set, Date, bigint or Uint8Array.';
 const SPECIAL = 'is a getter, a setter, hidden or read-only. Assign the value itself, or compute it in a query.';
@@ -379,7 +380,25 @@ describe('a stored Date or byte array', () => {
   });
 });
 
+test.each<[string, (state) => unknown, boolean]>([
+  ['reads', (s) => [s.list[0].n, s.seats[0], s.users.get('ada').since], false],
+  ['writes a field', (s) => s.list[0].n++, true],
+  ['writes a byte', (s) => s.seats[0]++, true],
+  ['sets a Date', (s) => s.users.get('ada').since.setTime(6), true],
+  ['reads an instance', (s) => s.queue, true],
+])('a transaction knows whether a function that %s may have written', (_, step, expected) => {
+  for (const runner of [runnerOf, level7RunnerOf].map((create) => create({ ...shop(), queue: new Queue() }, TYPES))) {
+    expect(call(runner, (state) => [step(state), draftOf(state)!.scope.mayHaveWritten()][1])).toBe(expected);
+  }
+});
+
 describe('original()', () => {
+  test('returns its argument for a view that has outlived a query', () => {
+    let kept = {};
+    runnerOf(shop()).read(({ list }) => void (kept = list));
+    expect(original(kept)).toBe(kept);
+  });
+
   test('returns its argument in a command, also after a change, so a failure undoes everything', () => {
     const runner = runnerOf(shop());
     const move = (state) => {
@@ -454,6 +473,12 @@ describe('a command', () => {
     // They can be stored, so they must not change within a format level.
     expect(draw(FACTS)).toEqual([0.8772490506897193, 0.3771987295030891]);
     expect(new Set([FACTS, { ...FACTS, index: 8 }, { ...FACTS, clusterId: 'other' }].flatMap(draw)).size).toBe(6);
+  });
+
+  test('fails if it throws null', () => {
+    expect(() => call(runnerOf({}), () => {
+ throw null;
+ })).toThrow('not an Error was thrown');
   });
 
   test('restores the globals even if it throws, and what it has kept of them works afterwards', () => {

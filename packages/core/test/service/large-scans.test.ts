@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { ManualClock } from '../../src/driver/index.js';
 import { original } from '../../src/replicated/transactions/original.js';
-import { largeScanLog } from '../../src/service/diagnostics/large-scans.js';
+import { largeScanLog, queryHeapCheck } from '../../src/service/diagnostics/large-scans.js';
 import { Queue, SavingQueue, TYPES } from '../replicated/instance-types.js';
 import { call, runnerOf } from '../replicated/runner.js';
 
@@ -58,4 +59,8 @@ describe('large-instance', () => {
     for (let i = 0; i < 23; i++) call(runner, ({ small, saving }) => small === saving);
     expect(lines).toEqual([]);
   });
+});
+
+test('a query on a simulated clock does not depend on the heap', () => {
+  expect(queryHeapCheck(new ManualClock(0))).toBeUndefined();
 });
