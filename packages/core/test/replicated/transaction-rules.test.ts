@@ -476,9 +476,11 @@ describe('a command', () => {
   });
 
   test('fails if it throws null', () => {
-    expect(() => call(runnerOf({}), () => {
- throw null;
- })).toThrow('not an Error was thrown');
+    expect(() =>
+      call(runnerOf({}), () => {
+        throw null;
+      }),
+    ).toThrow('not an Error was thrown');
   });
 
   test('restores the globals even if it throws, and what it has kept of them works afterwards', () => {
