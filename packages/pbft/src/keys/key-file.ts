@@ -5,7 +5,7 @@
  *     PUBLIC KEY    SEQUENCE { algorithm, BIT STRING key }
  *     PRIVATE KEY   SEQUENCE { version, algorithm, OCTET STRING { OCTET STRING seed }, optional fields }
  */
-import { BrandedError, isUint8Array, wrongType } from '@dsys/codec';
+import { BrandedError, decodeBase64, isUint8Array, wrongType } from '@dsys/codec';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 
 /** Size of a public or private key, in bytes. */
@@ -65,7 +65,7 @@ export function parseKey(key: Uint8Array | string, kind: Kind): Uint8Array {
   const [, rest] = text.split(`-----BEGIN ${label}-----`);
   const end = rest!.indexOf(`-----END ${label}-----`);
   if (end === -1) throw invalid(kind, 'The END line is missing.');
-  return keyInDer(fromBase64(rest!.slice(0, end)), kind);
+  return keyInDer(decodeBase64(rest!.slice(0, end)) ?? new Uint8Array(0), kind);
 }
 
 const invalid = (kind: Kind, cause: string): BadKey =>
@@ -90,15 +90,6 @@ function causeOf(labels: readonly string[], text: string): string {
       return 'This is a private key; extract its public key with `openssl pkey -pubout`.';
     default:
       return label.endsWith(' KEY') ? otherAlgorithm(label.split(' ')[0]!) : `This is a ${label} block.`;
-  }
-}
-
-/** Returns no bytes if the text is not base64. */
-function fromBase64(text: string): Uint8Array {
-  try {
-    return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
-  } catch {
-    return new Uint8Array(0);
   }
 }
 
