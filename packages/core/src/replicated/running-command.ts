@@ -13,6 +13,8 @@ export interface CallFacts {
   /** On PBFT, reading it throws. */
   readonly now: number;
   readonly clusterId: string;
+  /** A shard has no transaction, so its command leaves the digest of its writes here. */
+  readonly shardDigest?: number;
 }
 
 interface RunningCommand {

@@ -1,5 +1,6 @@
 /** The methods of the view of a `Map` or `Set`. They pass each access to its draft. */
-import type { Collection, CollectionDraft, CollectionKind } from './collection-draft.js';
+import { isObject } from '../../values/cbor/format.js';
+import type { Collection, CollectionDraft, CollectionKind, Entry } from './collection-draft.js';
 import { DRAFT, INSPECT } from './draft.js';
 import { ViewIterator } from './view-iterator.js';
 
@@ -9,9 +10,17 @@ export type Property = readonly [key: string | symbol, descriptor: PropertyDescr
 function iteratorOf(view: View, part: 'keys' | 'values' | 'entries'): Iterator<unknown> {
   const draft = view[DRAFT];
   const { scope } = draft;
-  if (part === 'keys') return new ViewIterator(draft.entries(), (entry) => scope.load(entry[0]));
-  if (part === 'values') return new ViewIterator(draft.entries(), (entry) => scope.load(entry[1]));
-  return new ViewIterator(draft.entries(), (entry) => [scope.load(entry[0]), scope.load(entry[1])]);
+
+  // In a path, an entry whose key is an object has only its position. The key itself gets the complement of that.
+  let position = 0;
+  const keyOf = (entry: Entry): unknown => scope.load(entry[0], draft, ~position);
+  const valueIn = (entry: Entry): unknown => scope.load(entry[1], draft, isObject(entry[0]) ? position : entry[0]);
+
+  return new ViewIterator(draft.entries(), (entry) => {
+    position++;
+    if (part === 'entries') return [keyOf(entry), valueIn(entry)];
+    return part === 'keys' ? keyOf(entry) : valueIn(entry);
+  });
 }
 
 const COMMON_METHODS = {

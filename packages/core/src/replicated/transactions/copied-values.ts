@@ -4,6 +4,7 @@
  */
 import { areEqualBytes } from '../../values/cbor/format.js';
 import { type Loss, lossIn, TRANSFERRED } from '../../values/losses.js';
+import { digestOfChange, NO_WRITES, withValue } from '../digest.js';
 import type { Watched } from './draft.js';
 import { Source } from './hidden-fields.js';
 
@@ -13,6 +14,8 @@ const NativeDate = Date;
 export class DateCopy implements Watched {
   readonly stored: Date;
   readonly view: Date;
+  above = 0;
+  key: unknown = null;
 
   constructor(stored: Date) {
     this.stored = stored;
@@ -29,6 +32,10 @@ export class DateCopy implements Watched {
     return !Object.is(this.time, this.stored.getTime());
   }
 
+  change(): number | null {
+    return this.hasChanged() ? withValue(NO_WRITES, this.time) : null;
+  }
+
   loss(): Loss | null {
     return lossIn(this.view, 'Date');
   }
@@ -41,6 +48,8 @@ export class DateCopy implements Watched {
 export class BytesCopy implements Watched {
   readonly stored: Uint8Array;
   readonly view: Uint8Array;
+  above = 0;
+  key: unknown = null;
 
   constructor(stored: Uint8Array) {
     this.stored = stored;
@@ -50,6 +59,10 @@ export class BytesCopy implements Watched {
 
   hasChanged(): boolean {
     return !areEqualBytes(this.view, this.stored);
+  }
+
+  change(): number | null {
+    return this.loss() === null ? digestOfChange(this.stored, this.view) : null;
   }
 
   /** An array whose buffer was transferred is empty. */

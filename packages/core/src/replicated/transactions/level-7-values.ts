@@ -4,11 +4,14 @@
  */
 import { areEqualBytes } from '../../values/cbor/format.js';
 import { type Loss, lossIn } from '../../values/losses.js';
+import { digestOfChange, NO_WRITES, withValue } from '../digest.js';
 import type { Watched } from './draft.js';
 
 export class SavedDate implements Watched {
   readonly stored: Date;
   readonly view: Date;
+  above = 0;
+  key: unknown = null;
   private readonly time: number;
 
   constructor(stored: Date) {
@@ -25,6 +28,11 @@ export class SavedDate implements Watched {
     return !Object.is(this.stored.getTime(), this.time) || this.loss() !== null;
   }
 
+  change(): number | null {
+    const time = Date.prototype.getTime.call(this.stored);
+    return Object.is(time, this.time) ? null : withValue(NO_WRITES, time);
+  }
+
   restore(): void {
     const { stored, time } = this;
     if (!this.hasChanged()) return;
@@ -37,6 +45,8 @@ export class SavedDate implements Watched {
 export class SavedBytes implements Watched {
   readonly stored: Uint8Array;
   readonly view: Uint8Array;
+  above = 0;
+  key: unknown = null;
   private readonly bytes: Uint8Array;
 
   constructor(stored: Uint8Array) {
@@ -51,6 +61,11 @@ export class SavedBytes implements Watched {
 
   hasChanged(): boolean {
     return !areEqualBytes(this.stored, this.bytes);
+  }
+
+  /** An array whose buffer was transferred is empty, and cannot be read. */
+  change(): number | null {
+    return digestOfChange(this.bytes, this.stored.length === 0 ? new Uint8Array(0) : this.stored);
   }
 
   restore(): void {
