@@ -34,8 +34,7 @@ const RECORDS = f.kinds<LevelRecord>('record', {
 });
 
 /** Whether the request was refused by a release that does not know its wire version. */
-const isVersionRefusal = (answer: Answer | undefined): boolean =>
-  answer?.type === 'refused' && answer.reason === 'bad-request';
+const isVersionRefusal = (answer: Answer): boolean => answer.type === 'refused' && answer.reason === 'bad-request';
 
 /** Returns the level that the creator records, or null unless all other founders have answered from their listed disks. */
 export function lowestLimit(
@@ -45,9 +44,9 @@ export function lowestLimit(
 ): number | null {
   let level = ownLimit;
   for (const { id, diskId } of others) {
-    const answer = answers.get(id);
+    const answer = answers.get(id)!;
     if (isVersionRefusal(answer)) return NO_LEVEL;
-    if (answer?.type !== 'foundersLevel' || answer.diskId !== diskId) return null;
+    if (answer.type !== 'foundersLevel' || answer.diskId !== diskId) return null;
     level = Math.min(level, answer.maxLevel);
   }
   return level;

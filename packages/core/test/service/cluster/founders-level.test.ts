@@ -89,6 +89,14 @@ describe('the file', () => {
     await expect(readFoundersLevel(await storeWith(hex), 'c1')).rejects.toMatchObject({ name: 'DecodeError' });
   });
 
+  test.each(['remove', 'write', 'finish'])('is not reported as stored if the step "%s" fails', async (step) => {
+    const snapshots = await storeWith(FROZEN);
+    const failing = { [step]: () => Promise.reject(new Error('EIO')) };
+    const create = snapshots.create.bind(snapshots);
+    Object.assign(snapshots, failing, { create: async (name: string) => Object.assign(await create(name), failing) });
+    await expect(writeFoundersLevel(snapshots, 'c1', 7)).rejects.toThrow('EIO');
+  });
+
   test('counts as missing if it is damaged, but not if the disk fails', async () => {
     const snapshots = await storeWith(FROZEN);
     const failWith = (error: Error) =>

@@ -3,10 +3,20 @@ import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
 import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.js';
 import { type DiskRecord, readRecord, withoutRecords, writeRecord } from '../../../src/service/cluster/disk-record.js';
+import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../src/service/cluster/founders-level.js';
 import { checkNotSplit, splitDetectorOf } from '../../../src/service/cluster/split-cluster.js';
 import { Startup } from '../../../src/service/cluster/startup.js';
 import { WaitLog } from '../../../src/service/cluster/wait-log.js';
-import { manualTime, observed, peers, registryOf, type Script, scriptedNetwork, viewReply } from '../fakes.js';
+import {
+  manualTime,
+  observed,
+  peers,
+  registryOf,
+  type Script,
+  scriptedNetwork,
+  UNKNOWN_VERSION,
+  viewReply,
+} from '../fakes.js';
 
 const THREE = ['n1', 'n2', 'n3'];
 const initial = (...ids: string[]) => peers(...ids).map((peer) => ({ ...peer, diskId: peer.id }));
@@ -147,6 +157,42 @@ describe('start-up', () => {
     void startup.run();
     await advance();
     expect([startup.status().stage, (await storage.snapshots.list()).length]).toEqual(['empty', 1]);
+  });
+
+  test("the list is not recorded before the founders' level is durable", async () => {
+    const { open, storage, advance } = await disk(null, founder());
+    const startup = await open();
+    const create = storage.snapshots.create.bind(storage.snapshots);
+    storage.snapshots.create = (name) => (name === FOUNDERS_LEVEL_FILE ? new Promise(() => undefined) : create(name));
+    void startup.run();
+    await advance();
+    expect(await readRecord(storage.snapshots)).toMatchObject({ stage: 'empty' });
+  });
+
+  test("a node that stops while it asks for the founders' level writes nothing more", async () => {
+    const { open, storage, stopping, advance } = await disk(null, (request, id) => {
+      if (request.type === 'foundersLevel' && id === 'n3') stopping.abort(new Error('stopped'));
+      return request.type === 'foundersLevel' && id === 'n2' ? UNKNOWN_VERSION : founder()(request, id);
+    });
+    const outcome = observed((await open()).run());
+    await advance();
+    expect([outcome(), (await readRecord(storage.snapshots))!.stage]).toEqual(['Error undefined', 'empty']);
+  });
+
+  test("a disk that has joined its cluster neither reads nor removes a founders' level", async () => {
+    const { open, storage } = await disk({ initialMembers: [] });
+    await writeFoundersLevel(storage.snapshots, 'c', 8);
+    const startup = await open();
+    const { foundersLevel } = startup;
+    await startup.finish();
+    expect([foundersLevel, (await storage.snapshots.list()).length]).toEqual([0, 2]);
+  });
+
+  test("the start fails if the founders' level cannot be removed", async () => {
+    const { open, storage } = await disk({});
+    await writeFoundersLevel(storage.snapshots, 'c', 8);
+    vi.spyOn(storage.snapshots, 'remove').mockRejectedValue(new Error('EIO'));
+    await expect((await open()).finish()).rejects.toThrow('EIO');
   });
 
   test('another founder adopts the level from the members that have the list', async () => {
