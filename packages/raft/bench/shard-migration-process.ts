@@ -1,4 +1,7 @@
-/** One process of `shard-migration.ts`. It runs a member of each shard, and deploys or activates the next release on request. */
+/**
+ * One process of `shard-migration.ts`. It runs a member of each shard, and deploys or activates the next release on request.
+ * Each reply is its processor time so far, in milliseconds.
+ */
 import { join } from 'node:path';
 import type { DefinedSharded } from '@dsys/core/shards';
 import { replicateShard } from '@dsys/raft/shards';
@@ -18,10 +21,12 @@ process.on('message', async (request) => {
   if (request === 'deploy') {
     await Promise.all(members.map((member) => member.close()));
     members = await start(shardedBankWithCurrency);
-  } else {
+  } else if (request === 'activate') {
     for (const member of members) await member.activate({ timeoutMs: 60_000 });
   }
-  process.send!('done');
+
+  const { user, system } = process.cpuUsage();
+  process.send!((user + system) / 1_000);
 });
 process.on('disconnect', () => process.exit(0));
 process.send!('ready');

@@ -16,9 +16,15 @@ const KEYS_PER_CALL = 100;
 const shards = [await freeAddresses(), await freeAddresses()];
 const cluster = await forkMembers(new URL('shard-migration-process.ts', import.meta.url), shards);
 
-function request(child: ChildProcess, message: 'deploy' | 'activate'): Promise<unknown> {
+function request(child: ChildProcess, message: 'deploy' | 'activate' | 'report'): Promise<unknown> {
   child.send(message);
   return cluster.replyOf(child);
+}
+
+/** Returns the mean processor time of the members' processes so far, in milliseconds. */
+async function processorMs(): Promise<number> {
+  const times = (await Promise.all(cluster.processes.map((child) => request(child, 'report')))) as number[];
+  return times.reduce((sum, ms) => sum + ms) / times.length;
 }
 
 /** Returns the highest latency of each call until a second after `work`, in milliseconds. */
@@ -60,12 +66,15 @@ try {
     'write on both shards': () => db.at(low[1]!, high[1]!).transfer(1),
   };
   const before = await slowestDuring(Object.values(calls), setTimeout(1_000));
-  const during = await slowestDuring(Object.values(calls), request(cluster.processes[0]!, 'activate'));
+  const startMs = await processorMs();
+  const migrated = request(cluster.processes[0]!, 'activate').then(processorMs);
+  const during = await slowestDuring(Object.values(calls), migrated);
   for (const { keys, stateVersion } of await db.status()) deepStrictEqual([keys, stateVersion], [KEYS_PER_SHARD, 2]);
   bench.table(
     `longest wait, with ${KEYS_PER_SHARD} keys on each of two shards`,
     Object.keys(calls).map((call, i) => ({ call, 'before, ms': before[i]!, 'during the migration, ms': during[i]! })),
   );
+  bench.table('processor time of the migration', [{ 'per process, ms': Math.round((await migrated) - startMs) }]);
   bench.end();
   await db.close();
 } finally {

@@ -67,7 +67,12 @@ const PROGRAMS: Record<string, Program> = {
     migrate: ({ count }) => ({ count }),
     options: [{}, { discards: { 2: ['state.cache'] } }],
   },
-  'a migration resets every field': { state: seeded, use: count, migrate: () => ({ count: 0, ...seeded() }) },
+  'a migration resets every field': {
+    state: seeded,
+    use: count,
+    migrate: () => ({ count: 0, ...seeded() }),
+    options: [{}, { discards: { 2: ['state.count'] } }],
+  },
   'the keys of a Map have the names of its members': {
     state: () => ({ words: new Map(), seen: new Set() }),
     use: ({ words, seen }) => void words.set('size', seen.add('add').size),

@@ -243,6 +243,18 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
     (s) => ({ ...s, limits: null }),
     { state: { limits: null } },
   ],
+  [
+    'drops a field of grouped records',
+    'state[*][*].n (missing)',
+    () => new Map([['red', [{ id: 1 }]]]),
+    { stored: new Map([['red', [{ id: 1, n: 5 }]]]) },
+  ],
+  [
+    'drops a field that has the same values as the one that becomes the key',
+    'state[*].boss (missing)',
+    () => new Map([1, 2].map((id) => [id, { n: 0 }])),
+    { stored: [1, 2].map((id) => ({ id, boss: id, n: 0 })), state: new Map() },
+  ],
   ['resets a counter', 'state.next (reset)', () => ({ next: 1 }), COUNTER],
   [
     'resets a counter to its new default',
@@ -307,6 +319,12 @@ test('a migration that assigns its records to the properties of a Map fails', as
   );
 });
 
+function withCycle(): object {
+  const state = { open: 1, child: {} };
+  state.child = { state };
+  return state;
+}
+
 function linkedRing(size: number): object {
   const first = { value: 0, next: {} };
   let last = first;
@@ -341,6 +359,17 @@ test.each<[string, Migrate, Release?]>([
     (s) => ({ ...s, price: { cents: 100 * s.price } }),
     { state: { price: { cents: 0 } } },
   ],
+  [
+    'drops the field that repeats the name of its record',
+    () => ({ ada: { n: 1 } }),
+    { stored: { ada: { id: 'ada', n: 1 } }, before: { open: 1 }, state: { open: undefined } },
+  ],
+  [
+    'drops the field that repeats the key of its group',
+    () => new Map([['red', [{ n: 1 }, { n: 2 }]]]),
+    { stored: new Map([['red', [1, 2].map((n) => ({ team: 'red', n }))]]) },
+  ],
+  ['keeps a record that refers to the state', (s) => s, { stored: withCycle(), before: { open: 1 } }],
   ['moves bytes', ({ a }) => ({ b: a }), { stored: { a: Uint8Array.of(1) }, state: {} }],
   ['moves a counter, and resets it', ({ next }) => ({ next: 1, last: next }), COUNTER],
   ['changes a counter', ({ next }) => ({ next: next + 1 }), COUNTER],
