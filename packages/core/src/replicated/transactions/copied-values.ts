@@ -8,8 +8,7 @@ import { digestOfChange, NO_WRITES, withValue } from '../digest.js';
 import type { Watched } from './draft.js';
 import { Source } from './hidden-fields.js';
 
-/** While a command runs, the global is a slower proxy. */
-const NativeDate = Date;
+const { getTime } = Date.prototype;
 
 export class DateCopy implements Watched {
   readonly stored: Date;
@@ -19,13 +18,13 @@ export class DateCopy implements Watched {
 
   constructor(stored: Date) {
     this.stored = stored;
-    this.view = new NativeDate(stored.getTime());
+    this.view = new Date(Number(stored.getTime()));
     Source.set(this.view, stored);
   }
 
   /** The function may have replaced the copy's own `getTime`. */
   private get time(): number {
-    return NativeDate.prototype.getTime.call(this.view);
+    return getTime.call(this.view);
   }
 
   hasChanged(): boolean {
