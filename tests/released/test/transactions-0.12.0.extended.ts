@@ -70,7 +70,11 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
 
   test('a cluster with one founder of the release rises once that is upgraded, and keeps its state', async () => {
     const { start } = await setUp(THREE);
-    const [n1, n2, released] = await Promise.all([start('n1', 'current'), start('n2', 'current'), start('n3', 'released')]);
+    const [n1, n2, released] = await Promise.all([
+      start('n1', 'current'),
+      start('n2', 'current'),
+      start('n3', 'released'),
+    ]);
     await callEdgeCases(released.call, true);
     const contents = await released.query.contents();
 
@@ -129,30 +133,48 @@ describe('PBFT', () => {
   test.each([
     ['current', 'released'],
     ['released', 'current'],
-  ] as const)("founders whose primary is %s serve a %s client by the release's rules, and agree", async (own, other) => {
-    const { connect, start } = await setUp(4);
-    const members = await Promise.all(FOUR.map((id, i) => start(id, i % 2 === 0 ? own : other)));
-    const db = await connect(other);
+  ] as const)(
+    "founders whose primary is %s serve a %s client by the release's rules, and agree",
+    async (own, other) => {
+      const { connect, start } = await setUp(4);
+      const members = await Promise.all(FOUR.map((id, i) => start(id, i % 2 === 0 ? own : other)));
+      const db = await connect(other);
 
-    const expected = failuresIn(outcomesOf(`pbft-edge-cases-version-${RELEASED_PBFT_VERSION}`));
-    // The sample's last outcome is that of a query.
-    expect(failuresIn(await callEdgeCases(db.call, true))).toEqual(expected.slice(0, -1));
-    await db.query.changeInstancesInQuery('in a query');
+      const expected = failuresIn(outcomesOf(`pbft-edge-cases-version-${RELEASED_PBFT_VERSION}`));
+      // The sample's last outcome is that of a query.
+      expect(failuresIn(await callEdgeCases(db.call, true))).toEqual(expected.slice(0, -1));
+      await db.query.changeInstancesInQuery('in a query');
 
-    const slot = Math.max(...members.map(({ node }) => node.status().executed));
-    await until(async () => {
-      expect(await db.query.contents()).toMatchObject({ account: { balance: 1_201 }, tally: 3 });
-      return members.every(({ node }) => node.status().stable >= slot);
+      const slot = Math.max(...members.map(({ node }) => node.status().executed));
+      await until(async () => {
+        expect(await db.query.contents()).toMatchObject({ account: { balance: 1_201 }, tally: 3 });
+        return members.every(({ node }) => node.status().stable >= slot);
+      });
+      for (const member of members) {
+        expect([member.formatVersion, member.health().live], member.id).toEqual([RELEASED_PBFT_VERSION, true]);
+      }
+    },
+  );
+
+  test("a new cluster refuses the call of the release's client until its last member has started", async () => {
+    const { connect, start } = await setUp(64);
+    await Promise.all(THREE.map((id) => start(id, 'current')));
+    const db = await connect('released');
+    await expect(db.call.deposit(10, true)).rejects.toMatchObject({
+      name: 'NotApplied',
+      message: expect.stringContaining('n4'),
     });
-    for (const member of members) {
-      expect([member.formatVersion, member.health().live], member.id).toEqual([RELEASED_PBFT_VERSION, true]);
-    }
+
+    const n4 = await start('n4', 'current');
+    await until(() => n4.formatVersion >= RELEASED_PBFT_VERSION);
+    await db.call.deposit(1, false);
+    expect(await db.query.contents()).toMatchObject({ account: { balance: 1 } });
   });
 
   test.each([
-    ['log', 64, `The log has records of version ${PBFT_VERSION} that this release cannot read`],
-    ['checkpoint', 2, `found ${PBFT_VERSION}`],
-  ])('after the rise, the release refuses the %s, and leaves it intact', async (_, checkpointSlots, refusal) => {
+    ['log', 64],
+    ['checkpoint', 2],
+  ])('after the rise, the release refuses the %s, and leaves it intact', async (_, checkpointSlots) => {
     const { connect, start } = await setUp(checkpointSlots);
     const members = await Promise.all(FOUR.map((id) => start(id, 'current')));
     await until(() => members.every(({ formatVersion }) => formatVersion === PBFT_VERSION));
@@ -160,7 +182,9 @@ describe('PBFT', () => {
     for (let i = 0; i < 6; i++) await db.call.deposit(1, false);
 
     await members[3]!.close();
-    await expect(start('n4', 'released')).rejects.toThrow(refusal);
+    await expect(start('n4', 'released')).rejects.toThrow(
+      `records of version ${PBFT_VERSION} that this release cannot`,
+    );
 
     // Without n3, a quorum needs n4.
     await start('n4', 'current');
