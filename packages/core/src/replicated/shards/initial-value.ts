@@ -13,8 +13,8 @@ const INITIAL_CHANGED = 'initial-changed';
 
 /** The times differ in every field of a date. The first random numbers are about 0.05 and 0.91, so a coin toss differs too. */
 const PROBES: readonly CallFacts[] = [
-  { now: Date.UTC(2001, 1, 3, 4, 5, 6, 7), index: 2, clusterId: 'initial' },
-  { now: Date.UTC(2098, 10, 25, 20, 50, 40, 900), index: 5, clusterId: 'initial' },
+  { now: 981_173_106_007, index: 2, clusterId: 'initial' }, // 2001-02-03T04:05:06.007Z
+  { now: 4_067_787_040_900, index: 5, clusterId: 'initial' }, // 2098-11-25T20:50:40.900Z
 ];
 
 /** Whether a sharded definition has another initial value for a state version than the stored one. */
