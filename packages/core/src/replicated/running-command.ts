@@ -13,6 +13,8 @@ export interface CallFacts {
   /** On PBFT, reading it throws. */
   readonly now: number;
   readonly clusterId: string;
+  /** Whether the entry's format forbids `Temporal.Now` to use the time zone of the process. */
+  readonly requiresTimeZone?: boolean;
   /** A shard has no transaction, so its command leaves the digest of its writes here. */
   readonly shardDigest?: number;
 }
@@ -59,7 +61,7 @@ export function runAsCommand<T>(facts: CallFacts, command: (state: unknown) => T
   prototype.constructor = date; // So that `value.constructor === Date` stays true.
   running = current;
   try {
-    const result = withTemporalFollowingDate(command, state);
+    const result = withTemporalFollowingDate(command, state, facts.requiresTimeZone);
     if (current.refusal !== null) throw current.refusal;
     return result;
   } finally {
