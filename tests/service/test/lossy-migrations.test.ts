@@ -128,6 +128,17 @@ test.each(PROTOCOL_NAMES)('on %s, a loss in any value of one shard stops all sha
   expect((await status())[1]).toMatchObject({ stateVersion: 2 });
 });
 
+test('a shard replays a migration that its log has activated without the check', async () => {
+  const { cluster, run, status } = await shardedBank({ shards: 1 });
+  const deploy = (definition: object) => run(cluster.shard(0).restart('n1', { definition }));
+  const resetting = { ...bank, stateVersion: 2, previous: bank, migrate: () => ({ balance: 0 }) };
+  await run((await deploy({ ...resetting, discards: { 2: ['state.balance'] } })).activate());
+
+  await run(cluster.shard(0).crash('n1'));
+  const member = await deploy(resetting);
+  expect([(await status())[0].stateVersion, member.health()]).toMatchObject([2, { ready: true, warnings: [] }]);
+});
+
 test.each([
   ['has its own copy of', 7, false],
   ['shares', 6, true],
