@@ -152,7 +152,8 @@ export class NpmHashring extends Printable {
 
   /** True when a server of this name has points. */
   has(server: string): boolean {
-    return this.#table?.owners.some((owner) => this.#names[owner] === server) ?? false;
+    const owners = this.#table?.owners.subarray(0, this.#table.count);
+    return owners?.some((owner) => this.#names[owner] === server) ?? false;
   }
 
   /**

@@ -138,6 +138,13 @@ describe('matches npm hashring 3.2.0', () => {
     );
   });
 
+  test('has is false for a server whose weight gives it no point', () => {
+    const weights = { 'a:1': 1, 'b:1': 1000, 'c:1': 1 };
+    const [ours, original] = both(weights);
+    expect(original.has('a:1')).toBe(false);
+    for (const name of Object.keys(weights)) expect(ours.has(name), name).toBe(original.has(name));
+  });
+
   test('with another algorithm of Node, or a function', () => {
     const list = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:11211'];
     const some = Array.from({ length: 300 }, (_, i) => `key-${i}`);
