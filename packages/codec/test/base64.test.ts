@@ -14,3 +14,10 @@ test.each([0, 1, 2, 3, 8191, 8192, 8193, 300_000])(
 test.each(['A', 'AA=A', 'AA-_', 'é==='])('%s is not base64', (text) => {
   expect(decodeBase64(text)).toBeNull();
 });
+
+test.each(['YQ==', 'YQ', 'YR==', ' Y\nQ = =\t'])(
+  '%j is decoded although it may not be canonical, as by atob',
+  (text) => {
+    expect(decodeBase64(text)).toEqual(Uint8Array.of(0x61));
+  },
+);

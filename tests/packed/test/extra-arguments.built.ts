@@ -107,7 +107,7 @@ test('a lookup works as the callback of Array.from, and with an undefined second
 });
 
 const HASHES = Object.entries(hash).filter(([name]) =>
-  /^(?:crc|djb|fnv|hsieh|jenkins|md5|murmur|sdbm|wt6|xxh)(?!.*(?:Lanes|Bytes|Series))/.test(name),
+  /^(?:crc|djb|fnv|hsieh|jenkins|md5|murmur|sdbm|wt6|xxh)(?!.*(?:Lanes|Bytes|Series|Signed))/.test(name),
 );
 
 test.each(HASHES)('keys.map(%s) throws, or gives the hashes of the keys', (_, hashOf) => {

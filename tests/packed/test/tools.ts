@@ -10,7 +10,7 @@ export async function succeed(command: string, args: readonly string[], options:
 }
 
 /** The other JavaScript runtimes, as their makers publish them on npm. */
-export const RUNTIMES = { bun: 'bun@1.5.0', deno: 'deno@2.9.6' };
+export const RUNTIMES = { bun: 'bun@1.5.0', deno: 'deno@2.9.10', workerd: 'workerd@1.20270101.1' };
 
 /** Installs one npm package below `folder`. */
 export async function installTool(folder: string, spec: string): Promise<void> {

@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import { HERE, newFolder } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { installTool, succeed } from './tools.js';
-
-const WORKERD = 'workerd@1.20261211.1';
+import { installTool, RUNTIMES, succeed } from './tools.js';
 
 const cwd = newFolder('dsys-web-');
 symlinkSync(join(import.meta.dirname, '../node_modules'), join(cwd, 'node_modules'), 'junction');
@@ -62,7 +60,7 @@ test.each([
 });
 
 test('workerd computes the same owners and sketch bytes as Node.js', async () => {
-  await installTool(join(cwd, 'tool'), WORKERD);
+  await installTool(join(cwd, 'tool'), RUNTIMES.workerd);
   const stdin = { contents: WORKER, resolveDir: cwd };
   const conditions = ['workerd', 'worker', 'browser'];
   await build({ stdin, conditions, bundle: true, format: 'esm', logLevel: 'error', outfile: join(cwd, 'worker.mjs') });

@@ -37,16 +37,18 @@ export function insertIntoBlock(words: Uint32Array, low: number, high: number): 
 
 /** Whether all bits of one hash are set. */
 export function isInBlock(words: Uint32Array, low: number, high: number): boolean {
+  // A local `imul` keeps the bytecode small enough for V8 to inline this function into a caller's loop.
+  const { imul } = Math;
   const at = multiplyHigh(high, words.length >>> 3) << 3;
   return (
-    ((words[at]! >>> (Math.imul(low, 0x47b6137b) >>> 27)) &
-      (words[at + 1]! >>> (Math.imul(low, 0x44974d91) >>> 27)) &
-      (words[at + 2]! >>> (Math.imul(low, 0x8824ad5b) >>> 27)) &
-      (words[at + 3]! >>> (Math.imul(low, 0xa2b7289d) >>> 27)) &
-      (words[at + 4]! >>> (Math.imul(low, 0x705495c7) >>> 27)) &
-      (words[at + 5]! >>> (Math.imul(low, 0x2df1424b) >>> 27)) &
-      (words[at + 6]! >>> (Math.imul(low, 0x9efc4947) >>> 27)) &
-      (words[at + 7]! >>> (Math.imul(low, 0x5c6bfb31) >>> 27)) &
+    ((words[at]! >>> (imul(low, 0x47b6137b) >>> 27)) &
+      (words[at | 1]! >>> (imul(low, 0x44974d91) >>> 27)) &
+      (words[at | 2]! >>> (imul(low, 0x8824ad5b) >>> 27)) &
+      (words[at | 3]! >>> (imul(low, 0xa2b7289d) >>> 27)) &
+      (words[at | 4]! >>> (imul(low, 0x705495c7) >>> 27)) &
+      (words[at | 5]! >>> (imul(low, 0x2df1424b) >>> 27)) &
+      (words[at | 6]! >>> (imul(low, 0x9efc4947) >>> 27)) &
+      (words[at | 7]! >>> (imul(low, 0x5c6bfb31) >>> 27)) &
       1) !==
     0
   );

@@ -27,6 +27,7 @@ export const KEY_KINDS = {
   URLs: parsed(url),
   '512 characters': parsed((i) => hex(i).repeat(8)),
   accents: parsed((i) => `café:München:${hex(i).slice(0, 10)}`),
+  numbered: parsed((i) => `user:7:${i}:profile`),
   integers: { input: (i) => 1_000_000 + i * 7919, key: 'input' },
   'URLs in Buffers': { input: (i) => Buffer.from(url(i)), key: 'input' },
 } satisfies Record<string, KeyKind>;

@@ -25,16 +25,23 @@ export interface KeyedOperation<Library> extends Calls {
 }
 
 type Side = Calls & { readonly name: string; readonly it: unknown };
-type Row = Record<string, unknown>;
+
+interface Row {
+  readonly cells: Record<string, unknown>;
+  /** The rate of the fastest side other than ours, or 0 if there is none. */
+  readonly bestOtherPerSecond: number;
+}
 
 const ALL_KINDS = Object.keys(KEY_KINDS) as KeyKindName[];
 const DEFAULT_KINDS = ALL_KINDS.filter((kind) => kind !== '512 characters');
 /** Tells a child process which kind of key to measure. */
 const KIND_VARIABLE = 'DSYS_BENCH_KIND';
+/** V8 deoptimizes `bloomfilter` in some processes, which halves its rate. A row shows the other sides' best process. */
+const PROCESSES_PER_KIND = 3;
 
 /**
  * Measures the operations of `packages/FOLDER` by processor time, after they have seen every representation of a
- * string, as in a service. With `--baseline CHECKOUT`, it also compares the checkouts in one process per kind of key.
+ * string, as in a service. It then measures each kind of key alone, in new processes, which favours the peers.
  * `--only` selects rows by titles such as `mixed: lookup, UUIDs` and `alone: lookup, UUIDs`.
  */
 export async function compareOnRealKeys<Library>(
@@ -53,20 +60,21 @@ export async function compareOnRealKeys<Library>(
     const rows: Row[] = [];
     let inputs: unknown[] | undefined;
     for (const [name, operation] of selected(mode, kind)) {
-      inputs ??= Array.from({ length: bench.isQuick ? 1_000 : 10_000 }, (_, i) => KEY_KINDS[kind].input(i));
+      inputs ??= Array.from({ length: bench.isQuick ? 1_000 : 20_000 }, (_, i) => KEY_KINDS[kind].input(i));
       const sides: Side[] = [];
       for (const [checkout, url] of checkouts) {
         sides.push({ ...operation, name: checkout, it: operation.create(await import(url)) });
       }
 
-      if (mode === 'mixed' && typeof inputs[0] === 'string') {
+      if (typeof inputs[0] === 'string') {
         for (const [peer, calls] of Object.entries(operation.peers ?? {})) {
           sides.push({ ...calls, name: peer, it: calls.create() });
         }
       }
 
       if (mode === 'mixed') for (const { it, call } of sides) loopOf('input', call)(it, mixedStrings());
-      rows.push({ operation: name, keys: kind, ...(await compare(sides, kind, inputs, bench.isQuick)) });
+      const row = await compare(sides, kind, inputs, bench.isQuick);
+      rows.push({ ...row, cells: { operation: name, keys: kind, ...row.cells } });
     }
     return rows;
   }
@@ -79,11 +87,21 @@ export async function compareOnRealKeys<Library>(
 
   const mixed: Row[] = [];
   for (const kind of ALL_KINDS) mixed.push(...(await rowsOf('mixed', kind)));
-  if (mixed.length > 0) bench.table('mixed: a process that has seen all kinds of strings', mixed);
-  if (checkouts.length === 1) return;
+  if (mixed.length > 0) bench.table('mixed: a process that has seen all kinds of strings', mixed.map(cellsOf));
 
-  const alone = ALL_KINDS.filter((kind) => selected('alone', kind).length > 0).flatMap(rowsOfChild);
-  if (alone.length > 0) bench.table('alone: a process per kind of key', alone);
+  const kinds = ALL_KINDS.filter((kind) => selected('alone', kind).length > 0);
+  const alone = bench.isQuick ? kinds.slice(0, 1).flatMap(rowsOfChild) : kinds.flatMap(rowsOfBestProcesses);
+  if (alone.length > 0) bench.table('alone: a process per kind of key', alone.map(cellsOf));
+}
+
+const cellsOf = ({ cells }: Row): Row['cells'] => cells;
+
+/** Takes each row from the process in which the other sides were fastest. */
+function rowsOfBestProcesses(kind: KeyKindName): Row[] {
+  const runs = Array.from({ length: PROCESSES_PER_KIND }, () => rowsOfChild(kind));
+  return runs.reduce((best, rows) =>
+    best.map((row, i) => (rows[i]!.bestOtherPerSecond > row.bestOtherPerSecond ? rows[i]! : row)),
+  );
 }
 
 /** Runs this program again for one kind of key. `--json` suppresses its heading. */
@@ -113,10 +131,12 @@ async function compare(sides: Side[], kind: KeyKindName, inputs: unknown[], isQu
   });
 
   const { perSecond, slowest, fastest } = figures[0]!;
-  return {
+  const others = figures.slice(1);
+  const cells = {
     'millions/s': `${rounded(perSecond / 1e6)} (${rounded(slowest / 1e6)} to ${rounded(fastest / 1e6)})`,
-    ...Object.fromEntries(figures.slice(1).map((figure) => [`÷ ${figure.name}`, speedupOver(figure)])),
+    ...Object.fromEntries(others.map((figure) => [`÷ ${figure.name}`, speedupOver(figure)])),
   };
+  return { cells, bestOtherPerSecond: Math.max(0, ...others.map((figure) => figure.perSecond)) };
 }
 
 /** Formats our rate as a multiple of another side's, whose ratios are relative to ours. */
@@ -125,10 +145,11 @@ function speedupOver({ ratio, ratioRange }: Figure): string {
   return `${rounded(1 / ratio!)} x (${rounded(1 / most)} to ${rounded(1 / least)})`;
 }
 
+/** The loop branches on the result, as a caller does. Otherwise V8 may compile `has` without a branch, which looks faster. */
 const loopOf = (key: string, call: string): ((it: unknown, inputs: readonly unknown[]) => unknown) =>
   compileFunction(
     ['it', 'inputs'],
     `let last;
-    for (let i = 0; i < inputs.length; i++) { const input = inputs[i], key = ${key}; last = ${call}; }
+    for (let i = 0; i < inputs.length; i++) { const input = inputs[i], key = ${key}; if (${call}) last = input; }
     return last;`,
   );
