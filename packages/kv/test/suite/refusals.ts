@@ -55,9 +55,15 @@ export function refusalTests(f: Fixture): void {
     });
   });
 
-  test('a job runs although its name is a key and has data under it', async () => {
+  test('a new job whose name is a key and has data under it runs only with allowKeyOverlap', async () => {
     await Promise.all([f.kv.put(k('j'), ''), f.kv.put(k('j/data'), '')]);
-    expect(await new Promise((resolve) => f.kv.every(k('j'), HOUR_MS, resolve, LONG))).toMatchObject({ attempt: 1 });
+    const refusal = await new Promise((onError, onRun) => f.kv.every(k('j'), HOUR_MS, onRun, { ...LONG, onError }));
+    expect(refusal).toMatchObject({ name: 'KeyOverlap' });
+
+    const allowed = { ...LONG, allowKeyOverlap: true };
+    expect(await new Promise((resolve) => f.other.every(k('j'), HOUR_MS, resolve, allowed))).toMatchObject({
+      attempt: 1,
+    });
   });
 
   describe('the prefix of a namespace', () => {
