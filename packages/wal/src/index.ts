@@ -43,6 +43,7 @@ export {
 export { type CrashOptions, MemoryDisk, type MemoryDiskOptions } from './memory/disk.js';
 export { MemorySnapshots } from './memory/snapshots.js';
 export { MemoryStorage, type MemoryStorageOptions, openMemory } from './memory/storage.js';
+export type { SideFile } from './side-file.js';
 export type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from './snapshot.js';
 export type {
   Appended,

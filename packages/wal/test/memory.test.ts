@@ -70,7 +70,7 @@ test('a clone has every field of its origin', () => {
   const disk = opened();
   // Use non-default values, so that an omitted field is detected.
   for (const field of Object.keys(disk))
-    if (field !== 'snapshots' && !field.startsWith('max')) Reflect.set(disk, field, Symbol(field));
+    if (!/^(snapshots|sideFiles|max)/.test(field)) Reflect.set(disk, field, Symbol(field));
   expect({ ...disk.clone(), snapshots: null }).toEqual({ ...disk, snapshots: null });
 });
 

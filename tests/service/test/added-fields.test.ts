@@ -75,6 +75,7 @@ test('a field that a replayed command has turned into NaN is still missing', asy
 test('a new text field that a replayed command has appended to is still missing', async () => {
   const s = await shop({ ids: ONE, checkIntervalMs: 0 });
   await s.run(s.call().remove('coupon'));
+  s.storage('n1').disk.sideFiles = null; // The call's digest would refuse the edit first.
   const commands = { ...before.commands, remove: (shop) => (shop.trail += '+') };
   await s.expectRefused(
     { state: { ...before.state, trail: '' }, commands },

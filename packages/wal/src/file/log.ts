@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import { integerWithin, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { DamagedLog } from '../errors.js';
 import { MARK_BYTES } from '../format/record.js';
 import type { SegmentFile } from '../format/walk.js';
+import type { SideFile } from '../side-file.js';
 import type { SnapshotStore } from '../snapshot.js';
 import type {
   Appended,
@@ -14,11 +16,13 @@ import type {
   TornTail,
 } from '../storage.js';
 import { errorCode } from './filesystem.js';
+import { ioThreads } from './io-scheduler.js';
 import { readRecords } from './load.js';
 import type { Site } from './open.js';
 import type { SegmentPool } from './pool.js';
 import type { Survey } from './scan.js';
 import { LogSegments } from './segments.js';
+import { sideFileAt } from './side-file.js';
 import type { FileSnapshots } from './snapshots.js';
 import type { LogTail } from './tail.js';
 import { closed, LogWriter } from './writer.js';
@@ -100,6 +104,11 @@ export class FileLog implements Storage {
     const { listeners } = this.parts.guard.directory;
     listeners.add(listener);
     return () => void listeners.delete(listener);
+  }
+
+  /** @internal */
+  sideFile(name: string): SideFile {
+    return sideFileAt(join(this.parts.folder, name), ioThreads);
   }
 
   async *load(): AsyncGenerator<StoredRecord> {

@@ -65,7 +65,7 @@ export function filesOn(runner: CallRunner): FileSystem {
 /** The file system for tools that only read a log. They have no flushes, so they need no I/O thread. */
 export const nodeFiles: FileSystem = /* @__PURE__ */ filesOn(libuvPool);
 
-class NodeFile implements DiskFile {
+export class NodeFile implements DiskFile {
   private readonly runner: CallRunner;
   private readonly descriptor: number;
   private readonly isDurable: boolean;

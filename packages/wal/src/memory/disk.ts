@@ -93,6 +93,12 @@ export class MemoryDisk {
   readonly maxAppendBytes: number;
   /** The snapshots. A completed snapshot becomes durable with the next flush. */
   snapshots: MemorySnapshots = new MemorySnapshots();
+  /**
+   * The contents of each `SideFile`. They survive a crash.
+   *
+   * @internal
+   */
+  sideFiles: Map<string, Uint8Array> | null = null;
   /** Clones share this array. Only the clone whose `end` is the array's length may push; any other copies it first. */
   private records: StoredRecord[] = [];
   private begin = 0;
@@ -304,6 +310,7 @@ export class MemoryDisk {
     // times slower.
     const copy = new MemoryDisk({ maxRecordBytes: this.maxRecordBytes, maxAppendBytes: this.maxAppendBytes });
     copy.snapshots = this.snapshots.clone();
+    copy.sideFiles = this.sideFiles && new Map(Array.from(this.sideFiles, ([name, bytes]) => [name, bytes.slice()]));
     copy.records = this.records;
     copy.begin = this.begin;
     copy.end = this.end;

@@ -1,6 +1,7 @@
 import { resolveOptions, wrongType } from '@dsys/codec';
 import { WalError } from '../errors.js';
 import { SNAPSHOT_BLOCK_BYTES } from '../format/snapshot-blocks.js';
+import type { SideFile } from '../side-file.js';
 import type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from '../snapshot.js';
 import type {
   Appended,
@@ -106,6 +107,21 @@ export class MemoryStorage implements Storage {
     return this.isClosed ? { ...this.disk.status(), state: 'closed' } : this.disk.status();
   }
 
+  /** @internal */
+  sideFile(name: string): SideFile {
+    const files = (this.disk.sideFiles ??= new Map<string, Uint8Array>());
+    return {
+      read: async () => files.get(name)?.slice() ?? new Uint8Array(0),
+      write: (bytes, offset) => {
+        if (this.isClosed) return; // The disk may belong to the next process.
+        const file = grown(files.get(name) ?? new Uint8Array(0), offset + bytes.length);
+        file.set(bytes, offset);
+        files.set(name, file);
+      },
+      close: () => undefined,
+    };
+  }
+
   async close(options: CloseOptions = {}): Promise<void> {
     const { abandon = false } = resolveOptions(
       'close',
@@ -204,6 +220,16 @@ export class MemoryStorage implements Storage {
   private throwIfClosed(): void {
     if (this.isClosed) throw new WalError('log-closed', 'the log is closed');
   }
+}
+
+/** Extends a file with zeros. Its buffer has spare room, so that appending takes amortized constant time. */
+function grown(file: Uint8Array, length: number): Uint8Array {
+  if (length <= file.length) return file;
+  if (length <= file.buffer.byteLength) return new Uint8Array(file.buffer, 0, length);
+
+  const larger = new Uint8Array(new ArrayBuffer(2 * length), 0, length);
+  larger.set(file);
+  return larger;
 }
 
 /** A `SnapshotStore` over `MemorySnapshots`. */

@@ -2,8 +2,11 @@
 
 import type { NodeId } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/telemetry/health.js';
+import { decodeBatch, isBatch } from '../../replicated/batch-format.js';
+import { decodeCall } from '../../replicated/log-format.js';
 import type { Checksum, Registry } from '../../replicated/registry.js';
 import { openRepair } from '../../replicated/repairs.js';
+import type { RegisteredTypes } from '../../values/value-format.js';
 import type { Stage } from './quarantine.js';
 
 export const EDITED =
@@ -11,6 +14,13 @@ export const EDITED =
 export const CORRECTION =
   'If a command reads anything but its state and arguments, such as randomUUID() or a variable, deploy a new version that does not, as in commands: { name: [old, corrected] }.';
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
+
+/** Describes an entry whose digest differs from the recorded one. A batch has one digest, so it names all of its commands. */
+export function changedCalls(index: number, payload: Uint8Array, types: RegisteredTypes): string {
+  const calls = isBatch(payload) ? decodeBatch(payload) : [payload];
+  const names = new Set(calls.map((call) => `"${decodeCall(call, types).name}"`));
+  return `A call of ${[...names].join(' or ')} at log index ${index} now writes other values than when it first ran, and it may have been acknowledged. ${EDITED}`;
+}
 
 /**
  * Returns the instruction for choosing a state, as the second part of a sentence.
