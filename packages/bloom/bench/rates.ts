@@ -4,9 +4,10 @@
  *     tsx bench/rates.ts [--huge]
  */
 import { randomFillSync } from 'node:crypto';
+import { BloomFilter } from '../src/filter/bloom-filter.js';
 import { realRate } from '../src/filter/rate-check.js';
 import { type BloomLayout, planBloomFilter } from '../src/filter/sizing.js';
-import { insert, isIn } from '../src/layouts/dispatch.js';
+import { isIn } from '../src/layouts/dispatch.js';
 
 const random = new Int32Array(2 ** 14);
 
@@ -24,7 +25,8 @@ function measure(layout: BloomLayout, expected: number, falsePositiveRate: numbe
   let positives = 0;
   for (let i = 0; i < filters; i++) {
     const words = new Uint32Array(plan.bitCount / 32);
-    forRandomHashes(expected, (low, high) => insert(words, plan, low, high));
+    const filter = new BloomFilter({ ...plan, words });
+    forRandomHashes(expected, (low, high) => filter.insertHash(low, high));
     forRandomHashes(lookups, (low, high) => {
       if (isIn(words, plan, low, high)) positives++;
     });

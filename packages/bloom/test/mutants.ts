@@ -238,9 +238,9 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'B29',
     sentence: 'A key is deferred although the words are shared, so other readers miss it.',
-    file: 'src/filter/core-bloom-filter.ts',
-    find: '    this.isAlone = false;\n    return this.#words;',
-    replace: '    return this.#words;',
+    file: 'src/filter/bloom-filter.ts',
+    find: '    this.settle();\n    this.isAlone = false;',
+    replace: '    this.settle();',
     killedBy: DEFERRED,
   },
 ];

@@ -6,24 +6,17 @@
  * false negatives.
  */
 
+import type { UndoLog } from '@dsys/codec';
+import { multiplyHigh } from '../arithmetic/multiply-high.js';
 import { moved } from '../errors.js';
 import type { BloomLayout } from '../filter/sizing.js';
 import { insertAnywhere, isAnywhere } from './classic.js';
-import { insertIntoBlock, isInBlock } from './split-block.js';
+import { BLOCK_WORDS, insertIntoBlock, isInBlock } from './split-block.js';
 
 /** The parameters that, together with the filter's size, determine a hash's bit positions. */
 export interface Shape {
   readonly layout: BloomLayout;
   readonly hashCount: number;
-}
-
-export function insert(words: Uint32Array, { layout, hashCount }: Shape, low: number, high: number): void {
-  if (words.length === 0) throw moved();
-  if (layout === 'split-block') {
-    insertIntoBlock(words, low, high);
-  } else {
-    insertAnywhere(words, hashCount, low, high);
-  }
 }
 
 export function isIn(words: Uint32Array, { layout, hashCount }: Shape, low: number, high: number): boolean {
@@ -58,5 +51,28 @@ export function searchAll(
     for (let i = 0; i < count; i++) {
       answers[at + i] = isAnywhere(words, hashCount, lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0) ? 1 : 0;
     }
+  }
+}
+
+/** Saves the words that inserting a hash writes to. */
+export function saveWords(
+  log: UndoLog,
+  words: Uint32Array,
+  { layout, hashCount }: Shape,
+  low: number,
+  high: number,
+): void {
+  if (layout === 'split-block') {
+    const start = multiplyHigh(high, words.length / BLOCK_WORDS) * BLOCK_WORDS;
+    for (let at = start; at < start + BLOCK_WORDS; at++) log.save(words, at);
+    return;
+  }
+
+  let a = high | 0;
+  let b = low | 0;
+  for (let i = 1; i <= hashCount; i++) {
+    log.save(words, multiplyHigh(a, words.length));
+    a = (a + b) | 0;
+    b = (b + i) | 0;
   }
 }

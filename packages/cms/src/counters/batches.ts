@@ -1,13 +1,21 @@
 /** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
+import type { UndoLog } from '@dsys/codec';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
 import { outOfRange, wrongType } from '../errors.js';
 import { indexesOf, MAX_KEYS_PER_CALL } from './column-kernel.js';
 import { checkCount } from './dimensions.js';
 import { ROW_STEP } from './row-hash.js';
 import { addPlain, type Cells, maxCounter, type Table } from './table.js';
+import { saveKeys } from './undo.js';
 
 /** Adds a batch of keys using the update rule `add`. Each key counts once, or by its entry in `counts`. */
-export function addKeys(table: Table, add: typeof addPlain, keys: KeyBatch, counts?: ArrayLike<number>): number {
+export function addKeys(
+  table: Table,
+  add: typeof addPlain,
+  keys: KeyBatch,
+  counts?: ArrayLike<number>,
+  log: UndoLog | null = null,
+): number {
   if (counts !== undefined && !(Object(counts) === counts && counts.length >= 0)) {
     throw wrongType('counts', 'an array of counts', counts);
   }
@@ -17,6 +25,10 @@ export function addKeys(table: Table, add: typeof addPlain, keys: KeyBatch, coun
   return hashBatches(keys, (lanes, count) => {
     if (counts !== undefined && from + count > counts.length) {
       throw outOfRange('counts', 'an array with one count per key', counts.length);
+    }
+    if (log !== null) {
+      for (let i = 0; i < count; i++) log.noteKey(lanes[2 * i]! | 0, lanes[2 * i + 1]! | 0, counts?.[from + i]);
+      saveKeys(log, table, lanes, count);
     }
     addBatch(table, add, lanes, count, counts, from);
     from += count;

@@ -92,6 +92,7 @@ function messageOf(sketch: Transferable): CountMinMessage {
     throw wrongType('sketch', 'a count-min sketch (plain, conservative, windowed or dyadic)', sketch);
   }
 
+  sketch.saveAll();
   const { cells, ...shape } = sketch.table;
   const message = { kind: sketch.update, tables: [{ ...shape, cells }], own: 0, shape } as const;
   sketch.table.cells = emptyCells(sketch.table);

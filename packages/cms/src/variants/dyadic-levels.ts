@@ -2,6 +2,7 @@
  * The levels of a dyadic sketch. A level with few intervals is exact: it has one counter per interval. Every other
  * level is a count-min sketch keyed by interval.
  */
+import type { UndoLog } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
 import { type CounterBits, MAX_CELLS, type Shape } from '../counters/dimensions.js';
 import {
@@ -13,6 +14,7 @@ import {
   removePlain,
   type Table,
 } from '../counters/table.js';
+import { saveCell, saveKey } from '../counters/undo.js';
 import { outOfRange } from '../errors.js';
 
 /** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */
@@ -73,6 +75,16 @@ export function removeAt(level: Level, exact: boolean, prefix: number, n: number
   }
   level.cells[prefix]! -= n;
   level.total -= n;
+}
+
+/** Saves the counters of an interval for a savepoint. */
+export function saveAt(log: UndoLog, level: Level, exact: boolean, prefix: number): void {
+  if (exact) {
+    saveCell(log, level, prefix);
+  } else {
+    xxh64Lanes(prefix, pair);
+    saveKey(log, level, pair[0]! | 0, pair[1]! | 0);
+  }
 }
 
 /** Returns an upper bound on the number of values in an interval. */

@@ -74,6 +74,7 @@ export function toTransferable(
   sketch: HyperLogLog | UltraLogLog,
 ): TransferableMessage<HyperLogLogMessage | UltraLogLogMessage> {
   if (typeof sketch?.dialect !== 'object') throw wrongType('sketch', 'a HyperLogLog or an UltraLogLog', sketch);
+  sketch.saveAll?.(); // A sketch of the lean entry point has no savepoints.
   const message = isUltra(sketch) ? ultraMessage(sketch) : messageOf(sketch);
   sketch.clear();
   return { message, transfer: [message.state.buffer] };

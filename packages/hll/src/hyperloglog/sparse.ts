@@ -102,7 +102,7 @@ export function sortedTokens({ table, count }: Tokens): Uint32Array {
  * Returns the slot that holds a token, or the empty slot where it belongs. The multiplier is 2^32 divided by the golden
  * ratio (Fibonacci hashing).
  */
-function slotOf(table: Uint32Array, token: number): number {
+export function slotOf(table: Uint32Array, token: number): number {
   const mask = table.length - 1;
   let slot = Math.imul(token, 0x9e3779b1) >>> Math.clz32(mask);
   while (table[slot] !== 0 && ~table[slot]! >>> 0 !== token) slot = (slot + 1) & mask;

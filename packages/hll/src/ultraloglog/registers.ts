@@ -8,6 +8,7 @@
  * The offset 4 (p − 2) maps the maximum rank, 65 − p, to 252..255 at every precision. It comes from hash4j, whose
  * registers are identical. Source: Ertl 2023 (arXiv:2308.16862), §2.
  */
+import type { UndoLog } from '@dsys/codec';
 
 /** Returns a register's value after it observes a rank. `top` is `rank + p − 2`, 0..63. */
 export function seen(register: number, top: number): number {
@@ -135,6 +136,32 @@ export class UltraRegisters {
     } else {
       this.#fine += times * (above + one + two);
     }
+  }
+
+  /** Saves a register and the running estimate for a savepoint. */
+  save(log: UndoLog, index: number): void {
+    // Neither step changes an estimate. They come first, so that they are not repeated after each rollback.
+    this.own();
+    if (this.martingale >= 0 && !(this.#coarse >= 0)) this.#sum();
+
+    const { martingale } = this;
+    const register = this.bytes[index]!;
+    const coarse = this.#coarse;
+    const fine = this.#fine;
+    log.onRollBack(() => {
+      this.bytes[index] = register;
+      this.martingale = martingale;
+      this.#coarse = coarse;
+      this.#fine = fine;
+    });
+  }
+
+  /** Like `clone`, but keeps the running sums, which may differ in their last bit from recomputed ones. */
+  exactCopy(): UltraRegisters {
+    const copy = this.clone();
+    copy.#coarse = this.#coarse;
+    copy.#fine = this.#fine;
+    return copy;
   }
 
   /** Copies the bytes if they are a view of the caller's buffer. */
