@@ -269,6 +269,7 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
     { ...COUNTER, state: { next: 7 } },
   ],
   ['resets a text', 'state.motto (reset)', () => ({ motto: '' }), { stored: { motto: 'x' }, before: { motto: '' } }],
+  ['resets a time to null', 'state.at (reset)', () => ({ at: null }), { stored: { at: 5 }, before: { at: null } }],
   ['resets a bigint', 'state.next (reset)', () => ({ next: 0n }), { stored: { next: 5n }, before: { next: 0n } }],
 ];
 
@@ -375,6 +376,7 @@ test.each<[string, Migrate, Release?]>([
   ['changes a counter', ({ next }) => ({ next: next + 1 }), COUNTER],
   ['gives an unchanged number another default', () => ({ next: 7 }), { stored: { next: 1 }, state: { next: 7 } }],
   ['replaces null by the default', () => ({ next: 1 }), { ...COUNTER, stored: { next: null } }],
+  ['keeps a null', (s) => s, { stored: { at: null } }],
   ['resets a flag', () => ({ isOpen: false }), { stored: { isOpen: true }, before: { isOpen: false } }],
   ['resets a nested number', () => ({ a: { n: 0 } }), { stored: { a: { n: 5 } }, before: { a: { n: 0 } } }],
   [

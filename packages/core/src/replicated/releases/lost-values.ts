@@ -94,11 +94,17 @@ function isEmptied({ before, after, next }: Pattern): boolean {
   return after.containers > 0 || (after.data === 0 && after.null > before.null && next?.has(ITEMS) === true);
 }
 
-/** Whether a top-level number or text has an initial value in the result. On a shard, it must have that for all keys. */
-function isReset({ path, initial, after }: Pattern): boolean {
+/**
+ * Whether a top-level number or text has an initial value in the result, which can be null. On a shard, it must have that
+ * for all keys.
+ */
+function isReset({ path, initial, before, after }: Pattern): boolean {
   if (path.length !== 1 || initial === undefined || after.values.size < after.total) return false;
+
+  const isComparable = (value: unknown): boolean =>
+    isNumberOrText(value) || (value === null && before.containers === 0);
   return Object.values(initial).some(
-    (value) => isNumberOrText(value) && after.values.isAmong(HashMultiset.of([hashOf(value)])),
+    (value) => isComparable(value) && after.values.isAmong(HashMultiset.of([hashOf(value)])),
   );
 }
 
