@@ -1,3 +1,4 @@
-/** The format levels, and PBFT's format versions, of the current code. `releases.ts` has those of the latest release. */
-export { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
-export { SERVICE_VERSION as PBFT_VERSION } from '../../../packages/pbft/src/codec/limits.js';
+/** The format levels, and PBFT's format version, of the current code. `releases.ts` has those of the latest release. */
+export const FORMAT_LEVEL = 8;
+export const MIN_FORMAT_LEVEL = 7;
+export const PBFT_VERSION = 6;
