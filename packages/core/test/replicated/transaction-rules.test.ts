@@ -478,6 +478,7 @@ describe('a command', () => {
   test('fails if it throws null', () => {
     expect(() =>
       call(runnerOf({}), () => {
+        // biome-ignore lint/style/useThrowOnlyError: A command may throw any value.
         throw null;
       }),
     ).toThrow('not an Error was thrown');
