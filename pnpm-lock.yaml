@@ -1637,6 +1637,9 @@ importers:
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
+      bullmq:
+        specifier: 'catalog:'
+        version: 6.9.14(ioredis@6.2.0(supports-color@7.2.0))(pg@8.23.1)(redis@6.4.0(@opentelemetry/api@1.10.0))
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -1652,6 +1655,9 @@ importers:
       pg:
         specifier: 'catalog:'
         version: 8.23.1
+      raw-body:
+        specifier: 'catalog:'
+        version: 4.0.0
       redis:
         specifier: 'catalog:'
         version: 6.4.0(@opentelemetry/api@1.10.0)
