@@ -1,6 +1,7 @@
 /** Digests in real data directories, after `kill -9`. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { defineService } from '@dsys/core/service';
@@ -57,6 +58,14 @@ describe.each([
   test.each([false, true])('another time zone is refused, and the first still starts (shard: %s)', async (isShard) => {
     const { run } = await afterCall(isShard);
     expect(await run('UTC')).toMatch(/A call of "stamp".*time zone.*allowReplayMismatch.*In development/);
+    expect(await run('Asia/Tokyo')).toBe('9');
+  });
+
+  test('a file that can be neither read nor written fails no start and no call', async () => {
+    const { dir, run } = await afterCall(false);
+    rmSync(join(dir, 'digests'));
+    mkdirSync(join(dir, 'digests'));
+    expect(await run('Asia/Tokyo', true)).toBe('undefined');
     expect(await run('Asia/Tokyo')).toBe('9');
   });
 

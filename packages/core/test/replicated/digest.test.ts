@@ -264,3 +264,13 @@ test.each([5, 261])('the digest of a change to %i bytes shows each position, val
   expect(digestOfChange(before, before.slice())).toBeNull();
   expect(new Set([null, ...all]).size).toBe(all.length + 1);
 });
+
+test('the digest of bytes that were added or removed at the start ignores the rest', () => {
+  const digests = [2, 3].map((fill) => {
+    const short = new Uint8Array(260).fill(fill);
+    const long = Uint8Array.of(...new Uint8Array(8).fill(1), ...short);
+    return [digestOfChange(short, long), digestOfChange(long, short)];
+  });
+  expect(digests[0]).toEqual(digests[1]);
+  expect(digests[0]![0]).not.toBe(digests[0]![1]);
+});
