@@ -1,9 +1,11 @@
 /** The digest of a command's writes: what it must show, what it must not depend on, and its frozen samples. */
 import { describe, expect, test } from 'vitest';
 import type { CommandRunner } from '../../src/replicated/command-runner.js';
+import { handlersOf } from '../../src/replicated/definition.js';
 import { DIGEST_VERSION, digestOfChange, NO_WRITES } from '../../src/replicated/digest.js';
 import { runCommand } from '../../src/replicated/shards/execution.js';
 import { original } from '../../src/replicated/transactions/original.js';
+import { StrictChecks } from '../../src/service/testing/strict-checks.js';
 import { contentsOf } from '../../src/values/contents.js';
 import { copyValue, encodeValue } from '../../src/values/values.js';
 import { Queue, SavingQueue, TYPES } from './instance-types.js';
@@ -236,6 +238,17 @@ describe('a digest ignores', () => {
       }
     }
   });
+});
+
+test('the strict checks pass on the digest of a command on a shard', () => {
+  function write(this: object): void {
+    Object.assign(this, { shardDigest: 5 });
+  }
+  const { commands } = new StrictChecks().checked(handlersOf({ state: {}, commands: { write } }));
+  const [handler] = commands.get('write')![0]!.values();
+  const context = { ...FACTS };
+  handler!.call(context as never, {});
+  expect(context).toHaveProperty('shardDigest', 5);
 });
 
 test('a savepoint that throws in changes() stops the member, after a rollback', () => {
