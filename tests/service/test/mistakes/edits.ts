@@ -55,9 +55,13 @@ export const EDIT_ROWS = [
   row('a field is added, and counted by a command that the log replays', 'refused', async (bench) => {
     const db = await running(bench, { ...COUNTER, checkIntervalMs: 0 });
     const counting = (state: Untyped, n: number) => [add(state, n), ++state.calls];
-    const next = { ...withCommands({ add: counting }), state: { ...COUNTER.state, calls: 0 } };
+    const state = { ...COUNTER.state, calls: 0 };
     await bench.cluster.crash('n1');
-    const message = await bench.deployRefused(next, /lacks state.calls \(now NaN\)/);
+    await bench.deployRefused({ ...withCommands({ add: counting }), state }, /A call of "add".*as a new version/);
+    await bench.deploy(COUNTER, ['n1']);
+
+    const next = { ...withCommands({ add: [add, counting] }), state };
+    const message = await bench.deployRefused(next, /lacks state.calls/);
     await bench.deploy({ ...next, ...migrationIn(message, { ACTIVE_DEFINITION: COUNTER }) });
     const [count, calls] = await db.call.add(1);
     expect([count, calls > 0]).toEqual([6, true]);

@@ -170,6 +170,28 @@ describe('the journal', () => {
     void journal.close();
     await endWrite();
     expect(await stored(1, 2, 3, 4)).toEqual([-1, -2, -3, -4]);
+    expect(clock.pending.wakers).toBe(0);
+  });
+
+  test('needs no pause if writes complete at once', async () => {
+    const { journal, stored, clock } = await setUp();
+    journal.add(entryAt(1), -1);
+    journal.writeSoon();
+    expect([await stored(1), clock.pending.wakers]).toEqual([[-1], 0]);
+  });
+
+  test('writes no replayed record on its own, neither after a pause nor when it closes', async () => {
+    const { journal, clock, writes, endWrite } = await setUp(true);
+    journal.write();
+    expect(writes).toHaveLength(0);
+    journal.add(entryAt(1), -1);
+    journal.writeSoon();
+    await endWrite();
+
+    journal.add(entryAt(2), -2);
+    await clock.advanceAsync(PAUSE_MS);
+    await journal.close();
+    expect(writes).toHaveLength(0);
   });
 
   test('waits for a hung disk only once, and again after the disk has recovered', async () => {
