@@ -55,7 +55,7 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     const { logs, run, member } = await oldCluster(MISSPELT);
     for (const n of [1, 2]) await expect(run(member('n1').call.add(n))).rejects.toThrow('precison');
 
-    expect(logs.filter((line) => line.includes('stop the upgrade'))).toEqual([
+    expect(logs.filter((line) => line.includes('has those writes'))).toEqual([
       expect.stringMatching(/"add".*precison.*repair --from ID.* error$/),
     ]);
   });
