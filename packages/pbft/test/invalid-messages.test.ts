@@ -562,6 +562,7 @@ const tables: Table<PbftMessage, Harness>[] = [
     from: 'n2',
     to: 'n1',
     arrange: after(0, (harness) => harness.send('n2', 'n1', { type: 'versionReply' })),
+    isForDriver: true,
     rows: { ...ANY, 'a duplicate': duplicate },
   },
   {

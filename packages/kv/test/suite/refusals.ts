@@ -58,7 +58,7 @@ export function refusalTests(f: Fixture): void {
   test('a new job whose name is a key and has data under it runs only with allowKeyOverlap', async () => {
     await Promise.all([f.kv.put(k('j'), ''), f.kv.put(k('j/data'), '')]);
     const refusal = await new Promise((onError, onRun) => f.kv.every(k('j'), HOUR_MS, onRun, { ...LONG, onError }));
-    expect(refusal).toMatchObject({ name: 'KeyOverlap' });
+    expect(refusal).toMatchObject({ code: 'bad-option', message: expect.stringContaining('allowKeyOverlap') });
 
     const allowed = { ...LONG, allowKeyOverlap: true };
     expect(await new Promise((resolve) => f.other.every(k('j'), HOUR_MS, resolve, allowed))).toMatchObject({

@@ -38,6 +38,8 @@ export interface Table<Message, S> {
   readonly mayChange?: readonly string[];
   /** Recognizes further replies that acknowledge nothing in this situation. */
   isRejection?(reply: Message): boolean;
+  /** Whether only the driver reads the message, so that the core must ignore a valid one too. */
+  readonly isForDriver?: boolean;
   readonly rows: Readonly<Record<string, Row<Message, S>>>;
 }
 
@@ -73,9 +75,15 @@ export function testInvalidMessages<V extends ProtocolTypes, S extends AnyScenar
 
   for (const table of protocol.tables) {
     describe(table.when === undefined ? table.type : `${table.type} ${table.when}`, () => {
-      test('takes effect if it is valid', () => {
-        expect(effectsOf<V, S>(protocol, table, {})).not.toEqual([]);
-      });
+      if (table.isForDriver) {
+        test('has no effect on the core if it is valid', () => {
+          expect(effectsOf<V, S>(protocol, table, {})).toEqual([]);
+        });
+      } else {
+        test('takes effect if it is valid', () => {
+          expect(effectsOf<V, S>(protocol, table, {})).not.toEqual([]);
+        });
+      }
       test('triggers no assertion if one number is wrong', protocol.wrongNumbers, () => {
         const complete = (message: V['message']) => protocol.withFields?.(message, {}, table.type) ?? message;
         expect(crashesOf<V, S>(table, complete)).toEqual([]);
