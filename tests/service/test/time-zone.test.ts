@@ -1,7 +1,7 @@
 /** Members can run in different time zones, so a command must name the one in which it reads `Temporal.Now`. */
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { PROTOCOLS } from './virtual-cluster.js';
 
 const ZONED = ['zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
@@ -14,6 +14,8 @@ function stamp(state: { stamp: string }, method: string, zone?: string) {
 }
 
 const stamps = { state: { stamp: '' }, commands: { stamp }, log() {} };
+
+beforeEach(({ skip }) => skip(!globalThis.Temporal, 'this build of Node.js has no Temporal'));
 
 describe.each(PROTOCOLS)('Temporal.Now on %s', (_, testCluster) => {
   test.each([false, true])('fails a command that names no time zone, with strict: %s', async (strict) => {
