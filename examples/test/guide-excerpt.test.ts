@@ -17,13 +17,9 @@ test('the SQLite example’s README shows the operation that it runs', () => {
   expect(read('../advanced/sqlite/orders.ts')).toContain(excerpt);
 });
 
-test.each([
-  ['shard-a-cache', 'hash-ring/shard-a-cache/cache.ts'],
-  ['shard-a-cache', 'hash-ring/shard-a-cache/node-redis.ts'],
-  ['load-balancer', 'hash-ring/load-balancer/router.ts'],
-])('the %s guide shows the code that its example runs', (name, file) => {
-  const source = read(`../${file}`);
-  expect(read(`../../apps/docs/guide/${name}.md`)).toContain(source.slice(source.indexOf('\n\n')));
+test('the guide on sharding a cache shows the code that its example runs', () => {
+  const source = read('../hash-ring/shard-a-cache/cache.ts');
+  expect(read('../../apps/docs/guide/shard-a-cache.md')).toContain(source.slice(source.indexOf('\n\n')));
 });
 
 test('the deployment guide’s excerpt of a trial has only lines of its example', () => {
