@@ -2,6 +2,7 @@
 import type { Check, Finding } from '../check.js';
 import { type Repository, readRepository } from '../workspace.js';
 import { bodiesHaveBraces } from './braces.js';
+import { decisionsAreLinked } from './decisions.js';
 import { noClockTimerOrRandom } from './determinism.js';
 import { dependenciesInImports } from './imports.js';
 import { oneInstallCommand } from './install-instructions.js';
@@ -36,12 +37,13 @@ const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]
   equivalentMutantsExist,
   noMachinePaths,
   linksResolve,
+  decisionsAreLinked,
 ];
 
 export const conventions: Check = {
   name: 'conventions',
   holds:
-    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, IDs in test titles are defined, manifests are complete, and links resolve.',
+    'Imports follow the dependency table, cores do no I/O, every test runs, every mutant applies, IDs in test titles are defined, manifests are complete, links resolve, and each decision record is linked.',
   needsBuild: false,
   async run(root) {
     const repository = readRepository(root);
