@@ -5,6 +5,8 @@
  *     built      *.built.ts       short tests that need `dist`
  *     extended   *.extended.ts    too slow for `npm test`, as are tests with the tag `extended`; CI runs a share
  *     long       *.long.ts        minutes each; CI runs a selection, and all of them nightly
+ *
+ * `docs/decisions/0066-test-time-budget.md` has the time budgets.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';

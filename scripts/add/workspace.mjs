@@ -1,4 +1,7 @@
-/** Finds the npm, pnpm, Yarn or Bun workspace (monorepo) that a user's project belongs to. */
+/**
+ * Finds the npm, pnpm, Yarn or Bun workspace (monorepo) that a user's project belongs to.
+ * `docs/decisions/0095-other-systems-and-workspaces.md` has the reasons for one vendor folder per workspace.
+ */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { spawnSync } from '../spawn.mjs';

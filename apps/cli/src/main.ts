@@ -1,3 +1,7 @@
+/**
+ * The `dsys` command. It receives all its I/O as an argument, so that tests can run it in their own process.
+ * `docs/decisions/0005-command-line.md` has the reasons for its dependencies, input rules and exit codes.
+ */
 import { readFileSync } from 'node:fs';
 import { maskAddressesIn } from '@dsys/codec';
 import type { BadOption } from '@dsys/hashring';

@@ -1,4 +1,7 @@
-/** The site: from a static folder, under any path, with no request that leaves its host. */
+/**
+ * The site: from a static folder, under any path, with no request that leaves its host.
+ * `docs/decisions/0004-docs-site.md` has the reasons for its tools and its build.
+ */
 import { slug } from 'github-slugger';
 import { defineConfig, type Plugin } from 'vitepress';
 import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';

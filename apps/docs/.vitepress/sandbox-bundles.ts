@@ -3,6 +3,8 @@
  * passes it in. `virtual:sandbox` lists the bundles.
  *
  * A bundle is a CommonJS module that maps import specifiers to functions, so an entry point is evaluated on first use.
+ *
+ * `docs/decisions/0119-code-on-the-site.md` has the reasons and the rejected alternatives.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

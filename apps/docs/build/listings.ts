@@ -1,6 +1,8 @@
 /**
  * Highlights the source files that the reference links to. They are several megabytes of code, so this uses TypeScript's
  * parser instead of Shiki. `.vitepress/listing-pages.ts` turns the results into pages.
+ *
+ * `docs/decisions/0120-reference-links.md` has the reasons.
  */
 import { type ProjectReflection, ReflectionKind, TypeScript as ts } from 'typedoc';
 import { courseSourceFiles } from './declaration-links.js';

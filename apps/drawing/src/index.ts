@@ -2,6 +2,8 @@
  * Renders a history and its linearizability verdict as a timeline, and a simulation run as a space-time diagram. A
  * picture is plain data (`Shape`): the documentation site turns it into DOM elements, and the `dsys` command into a
  * self-contained HTML file. Both also read history files with the same `HistoryReader`.
+ *
+ * `docs/decisions/0021-drawing.md` has the reasons.
  */
 
 export { anomalySection, anomalyText } from './anomaly.js';

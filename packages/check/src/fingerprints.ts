@@ -4,6 +4,8 @@
  * The hashed set stores 128 bits per fingerprint (MurmurHash3) in typed arrays. It uses 30 bytes per state instead of
  * thousands, and adds no garbage collection work. Among ten million states, the probability of a collision is about
  * 10⁻²⁵ (n²/2¹²⁹).
+ *
+ * `docs/decisions/0014-check-imports-codec.md` has the reasons for importing `@dsys/hash`.
  */
 import { murmur3_x86_128Lanes } from '@dsys/hash';
 

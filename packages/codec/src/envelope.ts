@@ -7,6 +7,8 @@
  *     0             4              11        12       16        16 + length, 8 bytes
  *
  * The payload is 8-byte aligned, so typed arrays can view it in place. The first byte is "d" with its high bit set, which excludes text and detects 7-bit transfers. The checksum (XXH64 of all preceding bytes, seed 0) detects accidental corruption, not tampering.
+ *
+ * `docs/decisions/0007-codec.md` has the reasons for this layout, and for the design of the codec.
  */
 
 import { xxh64Bytes } from '@dsys/hash';

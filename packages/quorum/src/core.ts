@@ -17,6 +17,8 @@
  *     rebalancing/rebalance.ts         transfers records to new replicas and new disks
  *
  * A coordinator that is also a replica sends itself the same messages as its peers. They are delivered within the same step.
+ *
+ * `docs/decisions/0058-quorum-store.md` has the reasons for the store's design.
  */
 
 import { unreachable } from '@dsys/codec';

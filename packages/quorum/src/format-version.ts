@@ -8,6 +8,8 @@
  * The members then decide the first epoch, and from then on use only version 2. Until then, their logs have only records of
  * version 1. A peer that fails to respond may have restarted with another release, so its version is unknown until it reports
  * it again. A message that cannot be decoded is dropped, which the protocol tolerates like any message loss.
+ *
+ * `docs/decisions/0070-quorum-format-versions.md` has the reasons.
  */
 
 import { commonVersion } from '@dsys/core/format';

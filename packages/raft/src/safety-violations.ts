@@ -6,6 +6,8 @@
  * the node knows only of commits from that term or earlier ones. By Leader Completeness, the sender has all those entries.
  * A wiped or restored node merely knows of fewer commits. A low `prevLogIndex` or commit index proves nothing, because
  * both can lag in a correct cluster.
+ *
+ * `docs/decisions/0165-old-copies.md` has the reasons, and the cases that remain undetected.
  */
 import { contradictedHistory, type SafetyViolation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';

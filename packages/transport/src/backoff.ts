@@ -1,5 +1,6 @@
 /** Exponential backoff: the ceiling of the reconnect delay doubles with each failure (50, 100, 200 … 1000 ms). */
 const FIRST_CEILING_MS = 50;
+/** Maximum reconnect delay. The backoff ends once a connection has lasted for `STABLE_CONNECTION_MS`. */
 export const LAST_CEILING_MS = 1000;
 
 /**

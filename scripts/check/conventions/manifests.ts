@@ -1,4 +1,7 @@
-/** Checks the `package.json` of each published package: dependencies, versions, exports and required files. */
+/**
+ * Checks the `package.json` of each published package: dependencies, versions, exports and required files.
+ * `docs/decisions/0002-runtime-dependencies.md` has the rule for third-party dependencies, and the reason for each.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding } from '../check.js';

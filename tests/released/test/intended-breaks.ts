@@ -1,4 +1,7 @@
-/** Where the current code breaks programs of the latest release on purpose. Each entry needs its upgrade step in a changeset. */
+/**
+ * Where the current code breaks programs of the latest release on purpose. Each entry needs its upgrade step in a
+ * changeset. `docs/decisions/0190-compatibility.md` has the promises that such a break must respect.
+ */
 
 /** The documented names that no longer exist. */
 export const REMOVED_NAMES: readonly RegExp[] = [/StartupFailed.*="peer-too-old"$/];

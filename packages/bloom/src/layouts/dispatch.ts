@@ -4,6 +4,8 @@
  *
  * Each function throws if the bit array was transferred to a worker, because a detached array would silently cause
  * false negatives.
+ *
+ * `docs/decisions/0015-bloom-filters.md` has the reasons for the two layouts.
  */
 
 import type { UndoLog } from '@dsys/codec';

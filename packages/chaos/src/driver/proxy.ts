@@ -7,6 +7,8 @@
  *
  * No byte passes a proxy across a cut link: while any link of a node has a fault, connections to that node carry nothing
  * until their caller is known. `audit` detects connections that avoid the proxies.
+ *
+ * `docs/decisions/0088-fault-injection.md` has the reasons for using proxies, and for the package's other choices.
  */
 import { once } from 'node:events';
 import * as fs from 'node:fs';

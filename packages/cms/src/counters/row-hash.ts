@@ -12,6 +12,8 @@
  * The final multiplications and shifts come from lowbias32 (C. Wellons, hash-prospector, 2018, with the 2022 constants
  * 0x21f0aaad and 0x735a2d97), and 0x85ebca6b comes from MurmurHash3's fmix32. The serialized format depends on this
  * mapping.
+ *
+ * `docs/decisions/0018-count-min.md` has the reasons for this, and for the sketch's other choices.
  */
 
 /**

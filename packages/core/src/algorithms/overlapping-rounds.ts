@@ -11,6 +11,8 @@
  *
  * On a local network, a round ends within that wait, so reads are batched as they are without overlap. The rule decides
  * only when a round starts. It never changes which round confirms a read, or how long a lease lasts.
+ *
+ * `docs/decisions/0142-overlapping-reads.md` has the reasons.
  */
 
 /**

@@ -19,6 +19,7 @@ import type { Clock } from '../driver/time/clock.js';
 export const SMALL_BYTES: number = 16 * 1_024;
 /** The throughput before the first measurement: 1 Mbit/s. */
 const INITIAL_BYTES_PER_MS = 125;
+/** Time without a large request for which a low estimate lasts. It is long because a slow link tends to stay slow. */
 const ESTIMATE_MS = 60_000;
 /** A call crosses up to three links in turn, and the throughput varies. */
 const MARGIN = 4;

@@ -4,9 +4,12 @@
  *
  * As in TCP, the calls form a stream of bytes with a cumulative acknowledgement, and one position is timed at a time. A
  * call that others have overtaken waits for something other than the link, so it no longer counts.
+ *
+ * `docs/decisions/0115-calls-on-slow-links.md` has the reasons, and the other rules for slow links.
  */
 import type { Clock } from '../driver/time/clock.js';
 
+/** Minimum window. Only fast calls widen a small window again, so an idle caller keeps its size. */
 const MIN_BYTES = 64 * 1_024;
 const QUEUE_MS = 250;
 /** The window exceeds a round trip by this factor, so that it can also grow where round trips are long. */

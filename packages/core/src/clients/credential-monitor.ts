@@ -1,4 +1,7 @@
-/** Renews and monitors the `tls` option. Every member, server and client has one monitor, so they all behave alike. */
+/**
+ * Renews and monitors the `tls` option. Every member, server and client has one monitor, so they all behave alike.
+ * `docs/decisions/0107-credential-renewal.md` has the reasons.
+ */
 import { CredentialReport, checkCredentials, type PemCredentials } from '@dsys/transport';
 import type { HealthIssue, ServiceHealth } from '../driver/telemetry/health.js';
 import type { Log } from '../driver/telemetry/hooks.js';

@@ -1,3 +1,7 @@
+/**
+ * The API that the nodes of Raft and Multi-Paxos share: commands, reads, sessions and snapshots.
+ * `docs/decisions/0053-log-node-api.md` has the reasons for a base class.
+ */
 import { isUint8Array, resolveOptions } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import type { Ref } from '../protocol/input.js';

@@ -6,6 +6,8 @@
  *
  * The inputs of one poll phase thus share one flush (group commit) without waiting for a timer. Proposals that exceed
  * one storage append are split into several inputs.
+ *
+ * `docs/decisions/0012-the-driver.md` has the reasons for this, and for the driver's other choices.
  */
 import { assert } from '@dsys/codec';
 import type { Executor } from '../executor/executor.js';

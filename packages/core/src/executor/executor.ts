@@ -8,6 +8,8 @@
  *                        └──────────────────────────────────┘
  *     flushed(now)      ─► persisted { id: the highest of that flush }
  *     appliedDone(now)  ─► responses to the refs, applied { index, results }
+ *
+ * `docs/decisions/0010-the-core-contract.md` has the reasons for the less obvious rules.
  */
 import { assert, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Appended, Position, SnapshotInfo } from '@dsys/wal';

@@ -17,6 +17,8 @@
  *
  * Responses are trusted, so a protocol whose peers can lie must not use this. It does no I/O, and runs in both the
  * driver and the simulator.
+ *
+ * `docs/decisions/0131-peer-exchange.md` has the reasons and the rejected alternatives.
  */
 import type { NodeId } from '@dsys/transport';
 import type { LoggedMember, LogPosition, MembershipView, Rename } from '../protocol/core.js';

@@ -4,6 +4,8 @@
  *
  * The generator is attached to the `recover` function rather than to the protocol. If a wrapper replaces `recover`, the
  * driver therefore calls the replacement.
+ *
+ * `docs/decisions/0071-incremental-recovery.md` has the reasons.
  */
 import { wrongType } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';

@@ -1,4 +1,7 @@
-/** The options that replace TCP and the data directory with the caller's transport and storage. */
+/**
+ * The options that replace TCP and the data directory with the caller's transport and storage.
+ * `docs/decisions/0105-custom-transport-and-storage.md` has the reasons.
+ */
 import { maskArgument, outOfRange, requireOptions, wrongType } from '@dsys/codec';
 import {
   checkNodeId,

@@ -7,6 +7,8 @@
  *            ── 17, command 1, "x += 1" ─► applied: 1        from the cache
  *
  * The cached results are part of the state, so every snapshot has them before the state machine's own bytes.
+ *
+ * `docs/decisions/0020-raft-bytes-and-sessions.md` has the reasons for keeping sessions outside the core.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { optionsOrIndex } from '../protocol/options-or-index.js';

@@ -2,6 +2,8 @@
  * The client's side of an import: it closes all shards to calls, sends the entries, verifies the copy, raises
  * `this.index`, and opens the shards again. No shard opens before the whole copy is verified. The client stores nothing,
  * so any process can resume.
+ *
+ * `docs/decisions/0103-shard-import.md` has the reasons.
  */
 import { resolveOptions, wrongType } from '@dsys/codec';
 import { NotApplied } from '../replicated/errors.js';

@@ -31,6 +31,7 @@ const REQUEST_TIMEOUT_MS = 3_000;
 const ABSENCE_MS = 3_000;
 /** Time for writes between an abort and the next round. It doubles with each abort, and starts over for the next migration. */
 const RETRY_MS = 1_000;
+/** Maximum pause between two rounds. */
 const MAX_RETRY_MS = 8_000;
 
 const ACTIVATION_REMEDY =

@@ -4,6 +4,8 @@
  *
  * The transfer therefore starts with a small *probe*, whose duration is the round trip. The size then doubles while a
  * chunk takes little longer than that, and halves when it takes twice as long. The estimate ends with the transfer.
+ *
+ * `docs/decisions/0141-catch-up-speed.md` has the reason for each rule.
  */
 
 /**

@@ -3,6 +3,8 @@
  *
  * An entry has two costs, and each has a limit. Its payload takes disk space and buffer memory, which the limits in bytes
  * bound. Its objects take heap space whatever the payload's size, which the limit in entries bounds.
+ *
+ * `docs/decisions/0098-log-limits.md` has the reasons for each limit.
  */
 import type { PeerProgress } from './sending.js';
 import type { SnapshotHead } from './snapshot-head.js';

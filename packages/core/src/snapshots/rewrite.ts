@@ -9,6 +9,10 @@ import type { SnapshotState } from './retention.js';
 import { type ChunkRead, isValidChunk } from './sending.js';
 
 const MIN_BACKOFF_MS = 1_000;
+/**
+ * Maximum pause between two rewrites. The backoff outlasts it, because a disk that has damaged a file tends to do so
+ * again.
+ */
 const MAX_BACKOFF_MS = 60_000;
 
 /**

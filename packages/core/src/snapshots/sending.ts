@@ -81,7 +81,10 @@ export const isValidChunk = (point: SnapshotHead, { offset, bytes, isLast }: Chu
 
 const STALLED_RETRIES = 20;
 
-/** Returns the transfer with another extension of its timeout, if it has large chunks. */
+/**
+ * Returns the transfer with another extension of its timeout, if it has large chunks. The extension is at most twice a
+ * chunk's time on the narrowest link, and the next fast chunk ends it.
+ */
 function withBackoff<S extends SnapshotHead>(sending: Sending<S>, ms: number, options: SendingOptions): Sending<S> {
   if (sending.backoff === undefined) return sending;
   return { ...sending, backoff: { ...sending.backoff, ms: Math.min(ms, 2 * maxTransferMs(options.chunkBytes)) } };

@@ -7,6 +7,8 @@
  *
  * A message for a later round is buffered, and one for an earlier round is ignored. A loyal node whose messages are
  * late is therefore indistinguishable from a traitor, which is why real systems avoid synchronous protocols.
+ *
+ * `docs/decisions/0054-generals-over-a-network.md` has the reasons.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
 import { keyOf } from '../json.js';

@@ -16,6 +16,8 @@
  * would cost more than deferral saves, so keys are copied in groups of 32. Even that slows a tight loop by a seventh.
  * A long synchronous run therefore stops copying, and a microtask copies what is left when the run ends. Between tasks,
  * the buffer holds at most 31 of its callers' strings.
+ *
+ * `docs/decisions/0024-deferred-hashing.md` has the reasons and the rejected alternatives.
  */
 import { copyString } from '../keys/copy-string.js';
 import { hashedLanes } from '../keys/hashed-key.js';

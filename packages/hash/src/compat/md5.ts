@@ -10,6 +10,8 @@
  *
  * Source: RFC 1321, §3; the steps of §3.4 are in `md5-compression.ts`. The MD5 of the empty input is
  * d41d8cd98f00b204e9800998ecf8427e.
+ *
+ * `docs/decisions/0006-own-md5-and-xxh64.md` has the reasons for not using a library.
  */
 import { byteCount, encodedBytes, type Key } from '../keys/key.js';
 import { checkOut } from '../lanes.js';

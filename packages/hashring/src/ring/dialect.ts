@@ -1,3 +1,7 @@
+/**
+ * The rules by which a ring places keys and points. Compatibility with another client is such a *dialect*, not a class.
+ * `docs/decisions/0003-dialects-of-other-clients.md` has the reasons for this design.
+ */
 import type { Key } from '@dsys/hash';
 import type { Member } from '../node.js';
 

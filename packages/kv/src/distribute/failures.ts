@@ -9,6 +9,7 @@ import type { Alarm } from './alarm.js';
 import type { GroupView } from './layout.js';
 
 const FIRST_RESTART_MS = 250;
+/** Maximum delay of a restart. The backoff ends once the work has run for `STABLE_MS`. */
 const MAX_RESTART_MS = 30_000;
 /** Work that has run for this long may have been useful, so its failure does not count toward a release. */
 const STABLE_MS = 30_000;

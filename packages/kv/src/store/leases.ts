@@ -4,6 +4,8 @@
  * A write with a TTL creates an *implicit* lease, which is useless once its key is overwritten or deleted. Such leases
  * must not accumulate, but a program may read `entry.lease`, delete the key, and write another key with that lease. So
  * the most recently emptied ones stay, within a small share of the quota. No other lease ends early.
+ *
+ * `docs/decisions/0099-kv-limits.md` has the reasons.
  */
 import { assert } from '@dsys/codec';
 import { NO_SLOT } from './versions.js';

@@ -4,6 +4,8 @@
  * Compaction has two steps. `compact` moves `compactRevision`, and is part of the replicated state. `reclaim` then frees
  * the memory a little at a time, and waits for readers that have pinned an older revision. Nothing that a request can
  * observe depends on how far `reclaim` has got, so members stay identical.
+ *
+ * `docs/decisions/0082-key-value-store.md` has the reasons for the store's design.
  */
 import { assert } from '@dsys/codec';
 import { compareBytes } from '../keys.js';

@@ -2,6 +2,8 @@
  * A CASPaxos backup contains the votes of a majority. For each key, the highest-ballot vote is the one that the next
  * proposer would build on, so the backup includes every chosen value. The file uses the `creg` format from
  * `@dsys/core/snapshots`. Each node's part has its identity record followed by its vote records.
+ *
+ * `docs/decisions/0072-backups-without-a-log.md` has the reasons.
  */
 import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';

@@ -15,6 +15,8 @@
  *     compaction.ts          frees obsolete records
  *
  * Keys are independent, but are batched into the same messages and writes.
+ *
+ * `docs/decisions/0064-caspaxos.md` has the differences from the paper, and their reasons.
  */
 
 import { unreachable } from '@dsys/codec';

@@ -2,6 +2,8 @@
  * The proposer's timeouts. They adapt to the duration of recent phases, so that ballots still finish when disks are
  * slow or nodes are distant. Lost messages do not extend them: only a late response proves that a timeout was too
  * short.
+ *
+ * `docs/decisions/0079-slow-disks-and-contention.md` has the reasons.
  */
 import { below, nextBackoffMs } from '@dsys/core';
 import { compareBallots } from '../ballot.js';

@@ -12,6 +12,8 @@
  * The stop outlasts restarts, so each sign must be a proof, and its function gives the argument. Only messages in the
  * promised ballot are checked, because a deposed leader may have proposed anything. A low `first` or `chosenIndex` proves
  * nothing, because both can lag in a correct cluster. A wiped or restored node merely knows fewer chosen slots.
+ *
+ * `docs/decisions/0165-old-copies.md` has the reasons, and the cases that remain undetected.
  */
 import { contradictedHistory, type SafetyViolation } from '@dsys/core';
 import { type Ballot, compareBallots } from '../ballot.js';

@@ -9,6 +9,8 @@
  *
  * The instance determines a node's roles. Roles on the same node exchange the same messages as remote ones, but within
  * one step.
+ *
+ * `docs/decisions/0055-single-decree-paxos.md` has the reasons for the choices that the paper leaves open.
  */
 
 import { unreachable } from '@dsys/codec';

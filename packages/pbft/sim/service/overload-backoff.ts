@@ -1,6 +1,6 @@
 /**
  * A replica that replaces a busy primary doubles its view change timeout, and halves it again after 16 timeouts. This
- * outlasts the time that a cluster gets to settle, by design (docs/decisions/0121-adaptive-states.md).
+ * outlasts the time that a cluster gets to settle, by design (docs/decisions/0076-pbft-suspicions-and-vouches.md).
  */
 import type { ServiceClock } from '@dsys/sim';
 import type { PbftCore } from '../../src/core.js';

@@ -20,6 +20,8 @@
  *
  * Each payload includes its kind, cluster, signer and all fields, and has only one possible parse. A PREPARE therefore
  * cannot pass for a COMMIT, and no statement can be replayed in another view, slot, epoch or cluster.
+ *
+ * `docs/decisions/0059-signed-statements-of-pbft.md` has the reasons.
  */
 import {
   type ByteWriter,

@@ -8,6 +8,8 @@
  *
  * Only authentication changes. A request has the same digest with or without a bundle, and is queued, ordered and
  * executed on its own. Adjacent requests of a bundle share the list, in memory and in their encoding.
+ *
+ * `docs/decisions/0083-pbft-request-bundles.md` has the reasons.
  */
 import { DIGEST_BYTES } from '../codec/limits.js';
 import { type Request, UNSIGNED } from '../message.js';

@@ -8,6 +8,8 @@
  *
  *     others   128 ═══ 256 ═══ 384 ═══ 512 ══►         the snapshot at 128 is retained during the transfer
  *     lagging  128 ◄── chunk ── chunk ── last chunk    then executes the buffered slots 129..512
+ *
+ * `docs/decisions/0065-pbft-state-transfer-and-upgrades.md` has the reasons.
  */
 import { assert } from '@dsys/codec';
 import { abortReceiving, chunkWritten, receiveChunk, sha256, snapshotName } from '@dsys/core/snapshots';

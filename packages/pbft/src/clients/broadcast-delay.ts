@@ -1,4 +1,5 @@
 const DEFAULT_MS = 500;
+/** Maximum delay that a slow request can cause. Fast requests shorten it again. */
 const MAX_MS = 2_000;
 /** The factor by which the peak latency shrinks with each faster request. */
 const DECAY = 0.9;

@@ -11,6 +11,8 @@
  * A faulty primary is still replaced. If it stops, the admitted requests miss their deadlines. If it censors a client,
  * that client's turn comes after at most one call of every other client. If it slows down, the window follows only to a
  * quarter of its peak in this view, so requests become overdue below a sixteenth of its best throughput.
+ *
+ * `docs/decisions/0093-pbft-admission-control.md` has the reasons.
  */
 import type { Request } from '../message.js';
 

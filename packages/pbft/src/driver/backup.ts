@@ -1,4 +1,7 @@
-/** Takes a backup of a running replica. */
+/**
+ * Takes a backup of a running replica. `docs/decisions/0078-pbft-backups.md` has the reasons for its contents and its
+ * steps.
+ */
 import { backUpLog, type CallOptions, type Clock, type Driver, systemClock } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
 import { checkpointText } from '../authentication/statement.js';

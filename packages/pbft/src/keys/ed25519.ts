@@ -8,6 +8,8 @@
  * This is the cofactorless check that OpenSSL and BoringSSL use. The `verify` of `@noble/curves` multiplies both sides
  * by the cofactor and accepts more signatures, so only its point arithmetic is used. `checkPoint` ensures that keys
  * have prime order, because for other keys even this equation is ambiguous.
+ *
+ * `docs/decisions/0057-keys-and-clients-of-pbft.md` has the reasons.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';

@@ -9,6 +9,8 @@
  * Slots are executed in order, so every replica stops at the same one. Later slots of the old epoch may be decided, but
  * they are never executed, and their clients retry. A replica that has missed the end of an epoch receives the
  * transition from any peer, and fetches the final checkpoint by state transfer.
+ *
+ * `docs/decisions/0077-pbft-reconfiguration.md` has the reasons and the rejected alternatives.
  */
 
 import { abortReceiving } from '@dsys/core/snapshots';

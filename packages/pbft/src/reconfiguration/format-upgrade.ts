@@ -6,6 +6,8 @@
  *
  * Guarantee: it is ordered only if every honest replica can execute it. A quorum of consents would not do, because the
  * Byzantine replicas in that quorum could then halt the cluster by withholding their votes.
+ *
+ * `docs/decisions/0118-pbft-format-version-4.md` has what each version changes, and why.
  */
 import { joinBytes } from '@dsys/codec';
 import type { Cluster } from '../cluster.js';

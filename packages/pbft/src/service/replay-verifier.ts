@@ -17,6 +17,9 @@ import type { Executor } from './replicated/executor.js';
 import { type ServiceMachine, type StateChecksum, stateMachineOf } from './replicated/state-machine.js';
 
 const MIN_DELAY_MS = 100;
+/**
+ * Maximum pause between checksums. It takes two slow checksums to lengthen the pause, and one fast one to restore it.
+ */
 const MAX_DELAY_MS = 600_000;
 /** The pause after a checksum, as a multiple of its duration. Checksums thus take about 3% of the time. */
 const PAUSE_FACTOR = 32;

@@ -2,6 +2,8 @@
  * Suspicions, which the paper does not have. A replica that sends a VIEW-CHANGE must never vote in its old view again,
  * so one that timed out alone would be excluded until the next view change. A replica whose timer expires therefore
  * only *suspects* the primary, and keeps voting until f + 1 replicas agree.
+ *
+ * `docs/decisions/0076-pbft-suspicions-and-vouches.md` has the full rules and their reasons.
  */
 
 import { type Suspicion, UNSIGNED } from '../message.js';

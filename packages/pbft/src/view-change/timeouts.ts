@@ -14,7 +14,10 @@ import type { Settings } from '../options.js';
 import { slowTransferMs } from '../slow-link.js';
 import { isPrimary, lowWatermark, mayVote, type PbftState } from '../state.js';
 
-/** Caps the backoff. Otherwise, after an outage of hours, a faulty primary would also get hours. */
+/**
+ * Caps the backoff for all three reasons together. Otherwise, after an outage of hours, a faulty primary would also get
+ * hours. The doublings for failed view changes end when a request is executed.
+ */
 const DOUBLINGS = 6;
 /** Number of timeouts after which one doubling for overload is undone. */
 const OVERLOAD_TIMEOUTS = 16;

@@ -11,6 +11,8 @@
  *
  * A rejected message counts as lost, which the protocol tolerates. Collection pauses while a node is down. It also pauses during a
  * membership change or a refill, because new replicas must receive the tombstone, or an old value in transit to them would reappear.
+ *
+ * `docs/decisions/0060-tombstone-gc.md` has the reasons for having no grace period.
  */
 import { assert } from '@dsys/codec';
 import { below } from '@dsys/core';

@@ -11,6 +11,8 @@
  *     n1: milk(n1:1)            n2: milk(n1:1)
  *     n1 removes milk           n2 adds milk again: milk(n2:1)
  *     merged: n1:1 was seen and removed, milk(n2:1) survives
+ *
+ * `docs/decisions/0061-crdts.md` has the reasons.
  */
 import {
   ByteReader,

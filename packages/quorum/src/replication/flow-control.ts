@@ -12,6 +12,7 @@ import { type KeyRecord, valueBytesOf } from '../records/record.js';
 import type { QuorumState } from '../state.js';
 
 const MIN_RECORD_BYTES = 512;
+/** Bounds of a peer's window. Only prompt acknowledgements widen it again, so an idle link keeps its size. */
 const MIN_WINDOW_BYTES = 64 << 10;
 const MAX_WINDOW_BYTES = 8 << 20;
 /** Maximum time for a transfer, in request timeouts. */

@@ -2,6 +2,8 @@
  * Writes and reads backups. A backup has one part per node. A node may have missed a write or a delete, so the reader
  * merges the records of all parts, as replicas do. The container format (kind `qbak`) comes from
  * `@dsys/core/snapshots`. Each part holds the node's log records: its identity, its rings and its keys.
+ *
+ * `docs/decisions/0072-backups-without-a-log.md` has the reasons and the rejected alternatives.
  */
 import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';

@@ -129,7 +129,8 @@ export function onResponse(
   if (message.type === 'accepted') return onAccepted(s, attempt, from, out);
   control.attempt = null;
   control.round = Math.max(control.round, message.round);
-  // Randomized exponential backoff lets one of several proposers finish.
+  // Randomized exponential backoff lets one of several proposers finish. It is at most 64 poll intervals, and ends
+  // with the next epoch.
   control.proposeAt = now + 1 + below(s.random, pollIntervalOf(s) * 2 ** Math.min(control.outbids++, 6));
 }
 

@@ -11,6 +11,8 @@
  *     requests.ts      operator requests
  *     first-epoch.ts   starts a node that has no epoch yet
  *     pre-epoch-*.ts   membership changes and refills before the first epoch
+ *
+ * `docs/decisions/0069-quorum-membership-changes.md` has the reasons and the rejected alternatives.
  */
 import type { NodeId } from '@dsys/transport';
 import type { QuorumMember, RingPlan } from '../configuration/cluster.js';

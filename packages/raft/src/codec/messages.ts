@@ -5,6 +5,8 @@
  *
  * The encoding is canonical: each message has exactly one encoding. Impossible values, such as an entry with a later
  * term than the leader's or a chunk past the end of its snapshot, are rejected like malformed bytes.
+ *
+ * `docs/decisions/0020-raft-bytes-and-sessions.md` has the reasons for this format.
  */
 import {
   type ByteReader,

@@ -8,6 +8,8 @@
  *     appendEntriesResult   matched 0 │ rejectedIndex 2⁵² + bytes │ conflictTerm: cluster UID │ conflictIndex 1, or both 0
  *
  * The response also carries the cluster UID, which the leader may not know yet.
+ *
+ * `docs/decisions/0052-raft-capacity.md` has the reasons.
  */
 import type { AppendEntriesResult } from '../message.js';
 import { send } from '../send.js';

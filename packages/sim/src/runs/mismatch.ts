@@ -1,4 +1,7 @@
-/** Compares a replay with its recording, so that another run never passes for the recorded one. */
+/**
+ * Compares a replay with its recording, so that another run never passes for the recorded one.
+ * `docs/decisions/0172-saved-runs.md` has the reasons.
+ */
 import type { Violation } from '@dsys/core';
 import { describeInvariant, JUDGED, RECOVERS, STALLED } from '../checking/violation.js';
 import { warn } from '../warn.js';

@@ -1,6 +1,8 @@
 /**
  * Limits a link's unacknowledged bytes by the delay that they cause. All links of a node share one connection to the
  * broker. On a slow network, a full window to one peer would hold up the heartbeats of the others until they time out.
+ *
+ * The window never falls below one fragment. Only prompt acknowledgements widen it again, so an idle link keeps its size.
  */
 import type { SendWindow } from '../piped/link.js';
 import { FRAGMENT_BYTES } from '../piped/reassembly.js';

@@ -5,6 +5,8 @@
  *     dialer ── welcome ───┐                                   ┌── control ── queue, connection
  *                          ├── validate, tie-break ── peer ────┤
  *     listener ── hello ───┘                                   └── bulk ───── queue, connection
+ *
+ * `docs/decisions/0013-tcp.md` has the bytes of the protocol, and its reasons.
  */
 import type { Socket } from 'node:net';
 import type { Validity } from '../driver/certificates/validity.js';

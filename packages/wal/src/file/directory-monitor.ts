@@ -5,6 +5,8 @@
  * Once a second, the monitor checks that the path of the current segment leads to the open file. The directory is
  * *missing* after two consecutive checks have found no file or another one, and until a check finds the open file again.
  * Other errors prove nothing, and change nothing.
+ *
+ * `docs/decisions/0122-missing-directories.md` has the reasons.
  */
 import { join } from 'node:path';
 import { errorCode } from './filesystem.js';

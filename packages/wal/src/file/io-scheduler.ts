@@ -5,10 +5,16 @@
  * A call goes to any idle thread, and is never queued on a busy one. There is one thread at first. Another starts when
  * calls have had to wait, so a snapshot or a hung disk does not hold up other flushes for long. The threads stop after
  * the last file is closed. If no thread can start, libuv's pool runs the calls.
+ *
+ * `docs/decisions/0092-io-threads.md` has the reasons and the rejected alternatives.
  */
 import { type CallDone, type CallRunner, type FileCall, libuvPool } from './file-call.js';
 import { type CallThread, IoThread, type ThreadHooks } from './io-thread.js';
 
+/**
+ * Maximum number of threads. An idle one costs only memory, so it stays until `LINGER_MS` after the last file is
+ * closed.
+ */
 const MAX_THREADS = 8;
 /** Interval at which the queue is sampled while calls wait. */
 const SAMPLE_MS = 10;

@@ -12,6 +12,8 @@
  *
  * On Windows the owner listens on a named pipe instead. A pipe does not depend on a mount, and Windows removes it when
  * its owner exits (https://nodejs.org/api/net.html#identifying-paths-for-ipc-connections), so it needs no confirmation.
+ *
+ * `docs/decisions/0095-other-systems-and-workspaces.md` has the reasons for the rules on macOS and Windows.
  */
 import { randomBytes } from 'node:crypto';
 import { constants } from 'node:fs';

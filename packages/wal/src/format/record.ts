@@ -16,6 +16,8 @@
  * before it was written: all records up to `frontier` are durable, and no record before `start` is needed. Both remain
  * true forever, so any mark with a valid checksum can be trusted, even after a gap. Its position is that of the next
  * record.
+ *
+ * `docs/decisions/0008-wal-format.md` has the reasons and the rejected alternatives.
  */
 import { xxh64Bytes } from '@dsys/hash';
 import { getU64, type Seed, setU64 } from './segment.js';

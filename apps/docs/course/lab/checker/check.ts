@@ -4,6 +4,8 @@
  *     compile ──► search ──► shrink ──► record
  *                   │
  *                   └─ many runs: a plan, rounds with faults, and sometimes a fault-free phase
+ *
+ * `docs/decisions/0160-raft-lab.md` has the reasons and the rejected alternatives.
  */
 import type { CheckRequest, Progress, Verdict } from '../model.js';
 import { compile } from './compile.js';

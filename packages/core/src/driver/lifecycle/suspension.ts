@@ -4,6 +4,8 @@
  *
  * The node stays live, because its memory may be the last copy of the data. The suspension ends when the storage finds
  * its files again.
+ *
+ * `docs/decisions/0122-missing-directories.md` has the reasons.
  */
 import type { Storage } from '@dsys/wal';
 import type { Log } from '../telemetry/hooks.js';

@@ -4,6 +4,8 @@
  * - The transport reports that a frame has been arriving for a while. This prevents even the first election.
  * - Large frames have been arriving late (`link-backoff.ts`). Until that backoff ends, the monitor gives hints for all
  *   peers. This works on every transport.
+ *
+ * `docs/decisions/0114-slow-links.md` has the reasons.
  */
 import type { NodeId, Transport } from '@dsys/transport';
 import { maxTransferMs, type SlowLinkHint } from '../../algorithms/slow-links.js';

@@ -7,6 +7,8 @@
  *
  * Active versions never fall, because `newestCommon` starts from them. Every deployment implements them: a member checks
  * that before it publishes, and an activation in between starts a new epoch, which cancels the publication.
+ *
+ * `docs/decisions/0085-releases.md` has the reasons.
  */
 
 import type { NodeId } from '@dsys/transport';

@@ -5,6 +5,8 @@
  * Guarantee: code that has run in the cluster always starts again. A command may have deleted a field on purpose, so a path
  * is new only if the log has a record of the active release's paths, and neither that record nor any member's publication
  * has it. Generated keys are exempt; see `generated-keys.ts`.
+ *
+ * `docs/decisions/0117-mistakes-in-service-code.md` has the reasons, and the mistakes that cannot be detected.
  */
 import { applicationOf, type Handlers } from '../definition.js';
 import { StartupFailed } from '../errors.js';

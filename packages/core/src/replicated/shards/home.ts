@@ -10,6 +10,8 @@
  * - A decision keeps a participant's writes until that participant has finished, and stays until the deadline has passed.
  *
  * Only the home's own log compares the deadline with a clock, so wrong clocks affect nothing but progress.
+ *
+ * `docs/decisions/0090-shards.md` has the reasons for the design of shards.
  */
 import { assert } from '@dsys/codec';
 import { checkKeys, MAX_TRANSACTION_TIMEOUT_MS } from './limits.js';

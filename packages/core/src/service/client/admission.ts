@@ -3,6 +3,8 @@
  *
  * A call is checked once, before anything is sent, so a refusal is always `NotApplied`. Its later steps and retries count
  * towards the budget, but are never refused.
+ *
+ * `docs/decisions/0100-admission-control.md` has the reasons.
  */
 
 import { heapLimitBytes } from '../../driver/configuration/heap.js';
@@ -19,6 +21,7 @@ const HEAP_SHARE = 0.4;
 const FIXED_BUDGET_BYTES = 2 ** 30;
 /** Share of the budget that a queue may always use, so that one backlog does not fail all other calls. */
 const GUARANTEED_SHARE = 1 / 64;
+/** Time after the last refused or dropped call for which `health()` warns with `overloaded`. */
 const WARNING_MS = 5_000;
 
 interface Budget {

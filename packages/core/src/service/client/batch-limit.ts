@@ -6,6 +6,7 @@
 import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.js';
 import type { ClientRoutes } from './client-routes.js';
 
+/** Age of a member's answer after which the next call asks again. */
 const REFRESH_MS = 10_000;
 
 export class BatchLimit {

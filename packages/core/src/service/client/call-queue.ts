@@ -44,6 +44,10 @@ const SWEEP_MS = 10;
 const RECORDS_PER_SWEEP_MS = 500;
 /** A burst expires all at once, and its rejection handlers must not block the event loop. */
 const MAX_DROPS_PER_TURN = 2_048;
+/**
+ * A call is dropped if it has less time left than this many recent latencies, but never before half of its time has
+ * passed. One fast call ends the drops.
+ */
 const LATENCY_MARGIN = 3;
 
 export class CallQueue {

@@ -13,6 +13,8 @@
  *
  * Guarantee: a repair replaces a state only if the operator has chosen another, or if the log proves it wrong
  * without the report of a copy. A suspect state has no vote, so it cannot help to outvote a correct member.
+ *
+ * `docs/decisions/0101-diverged-members.md` has the reasons.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';

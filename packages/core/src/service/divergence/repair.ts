@@ -32,6 +32,7 @@ export interface RepairContext extends SnapshotContext, Pick<LogAccess, 'registr
 const POLL_MS = 50;
 /** A new check clears the reports, so all members first get this time to announce the difference. */
 const ANNOUNCEMENT_MS = 500;
+/** Maximum timeout of a step after failures, in report timeouts. The backoff ends with the member's readmission. */
 const MAX_BACKOFF_FACTOR = 4;
 
 export class Repair {

@@ -8,6 +8,8 @@
  *
  * The *epoch* is a Raft term or a Paxos ballot, and the core ignores a hint for any but its current one. A leader with
  * lease reads does not respond.
+ *
+ * `docs/decisions/0109-leader-down-hint.md` has the reasons.
  */
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';

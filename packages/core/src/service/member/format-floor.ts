@@ -8,6 +8,8 @@
  * unavailable while one member is down. Only a member that answers, and announces a lower level, holds it back.
  *
  * A new cluster skips the floor if its founders have agreed on a higher level (see `founders-level.ts`).
+ *
+ * `docs/decisions/0084-format-levels.md` has the reasons.
  */
 import type { NodeId } from '@dsys/transport';
 import type { Clock } from '../../driver/time/clock.js';
@@ -106,8 +108,8 @@ export class FormatFloor {
   }
 
   /**
-   * The founders' level applies only to a log that nobody has raised. Since they stated their limits, a founder may have
-   * restarted with an older release, or this one with a lower limit.
+   * The founders' level applies only to a log whose level has never been raised. Since the founders stated their limits,
+   * one of them may have restarted with an older release, or this member with a lower limit.
    */
   private targetLevel(answers: ReadonlyMap<NodeId, Answer>): number {
     const { registry, settings } = this.context;

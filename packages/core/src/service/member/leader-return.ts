@@ -11,6 +11,8 @@
  * - **No cost without the option.** Every other frame is a response to an offer, and only the offers need a timer.
  * - **Bounded disruption.** Each attempt doubles the number of acceptances, so a voter that keeps failing soon cannot
  *   stay healthy for long enough.
+ *
+ * `docs/decisions/0145-avoid-leadership.md` has the reasons.
  */
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
@@ -45,6 +47,9 @@ const MESSAGES = f.kinds<Message>('message', {
 
 export const OFFER_INTERVAL_MS = 1_000;
 const MIN_ACCEPTANCES = 15;
+/**
+ * Bound of the backoff, which is 16 minutes of offers. It is long because a voter that has failed tends to fail again.
+ */
 const MAX_ACCEPTANCES = 960;
 /** Time without an attempt after which the backoff ends. */
 const RESET_MS = 3_600_000;

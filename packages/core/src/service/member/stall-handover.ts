@@ -25,6 +25,7 @@ const MESSAGES = f.kinds<Message>('message', {
 
 /** Half of the time that makes a member stalled, so that a follower must be clearly faster than the leader. */
 const SLOW_MS = 1_500;
+/** Time after a slow `apply` for which a member accepts no handover. */
 const HEALTHY_MS = 10_000;
 /** Pause between two transfers, because the leader accepts no writes during one. */
 const RETRY_MS = 5_000;

@@ -16,6 +16,8 @@
  * A lease whose checkpoint is still in effect has therefore not been renewed since. Each entry also
  * advances the store's *lease clock*, which adds to the idle time of all such leases without listing them. A leader
  * continues that clock from the value that it found, so the clock never runs faster than the leaders' own clocks.
+ *
+ * `docs/decisions/0087-lease-checkpoints.md` has the reasons.
  */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';

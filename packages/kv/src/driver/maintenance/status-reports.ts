@@ -1,6 +1,8 @@
 /**
  * Fetches the status of other members over a channel of the peer transport, so that an operator needs only one address.
  * It needs no leader.
+ *
+ * `docs/decisions/0108-monitoring.md` has the reasons.
  */
 import * as f from '@dsys/codec/schema';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';

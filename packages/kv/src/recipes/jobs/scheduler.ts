@@ -7,6 +7,8 @@
  * At least once: the claim and the run's record are one transaction, and no later tick is claimed while that record
  * calls for a retry. Other instances queue for the lock during a run. A holder that finds another token's run without
  * an outcome knows that it can no longer record one, and marks it as crashed.
+ *
+ * `docs/decisions/0089-jobs-and-primitives.md` has the reasons.
  */
 import * as shared from '@dsys/core/service/internal';
 import { type Context, isFull, isOutage, retry, wallNow } from '../../api/context.js';

@@ -5,6 +5,8 @@
  *
  * The leader steps down when it sends `handOver`, because acceptors ignore candidates while they have a leader. This
  * also ends its lease. If the target then fails, a normal election follows.
+ *
+ * `docs/decisions/0068-paxos-leadership-transfer.md` has the reasons.
  */
 import { electionTimeoutOf } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';

@@ -8,6 +8,8 @@
  *     large, to about 2^40    below 2^12    the rest, up to 2^53
  *
  * A service uses a log index as the incarnation of a new disk, so an old service has large ones.
+ *
+ * `docs/decisions/0135-large-incarnations.md` has the reasons and the rejected alternatives.
  */
 
 interface Parts {

@@ -1,4 +1,7 @@
-/** Crash recovery. The promise, votes and snapshot are restored from storage; all other state is reset. */
+/**
+ * Crash recovery. The promise, votes and snapshot are restored from storage; all other state is reset.
+ * `docs/decisions/0063-paxos-corruption-recovery.md` has the rules for a corrupted log.
+ */
 
 import { BrandedError } from '@dsys/codec';
 import {

@@ -23,6 +23,7 @@ import { trustOf } from './trust.js';
 
 /** Time for one member to reconnect before the next is disconnected. It is shorter if there are many. */
 const TURN_MS = 500;
+/** Maximum time for which a member whose CA was dropped stays connected. */
 const MAX_DELAY_MS = 2_000;
 
 /** A `net.Socket`. */

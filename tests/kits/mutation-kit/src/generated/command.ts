@@ -1,4 +1,7 @@
-/** `npm run mutants -- --generate`: selects generated mutants, runs them and reports the survivors. */
+/**
+ * `npm run mutants -- --generate`: selects generated mutants, runs them and reports the survivors.
+ * `docs/decisions/0075-generated-mutants.md` has the reasons for having our own generator and runner.
+ */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { parseArgs } from 'node:util';
