@@ -3,31 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { customMachine } from './custom-machine.js';
 import { PROTOCOL_NAMES, scenario } from './scenario.js';
 import { IDS } from './virtual-cluster.js';
-
-/** `work` takes `costMs`, and `longestMs` is the most that it has taken in one turn of the event loop. */
-function workload(clock, costMs: number) {
-  let turnMs = 0;
-  const turn = clock.turn.bind(clock);
-  clock.turn = () => {
-    turnMs = 0;
-    clock.fire();
-    return turn();
-  };
-
-  const load = {
-    costMs,
-    longestMs: 0,
-    work() {
-      clock.stall(load.costMs);
-      turnMs += load.costMs;
-      load.longestMs = Math.max(load.longestMs, turnMs);
-    },
-  };
-  return load;
-}
-
-const times = (count: number, call: (i: number) => unknown) =>
-  Promise.all(Array.from({ length: count }, (_, i) => call(i)));
+import { times, workload } from './workload.js';
 
 /** Calls with different signals get separate log entries. */
 const alone = (db) => db.with({ signal: new AbortController().signal }).call;
@@ -55,9 +31,9 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   });
 
   test.each([
-    ['between entries', alone, 16],
-    ['only after the 64 calls of an entry', (db) => db.call, 128],
-  ])('typed commands that suddenly become slow yield %s', async (_, callOf, longestMs) => {
+    ['between entries', alone],
+    ['between the calls of an entry', (db) => db.call],
+  ])('typed commands that suddenly become slow yield %s', async (_, callOf) => {
     const s = await single();
     const load = workload(s.clock, 0);
     const db = await s.run(s.start('n1', { commands: { work: load.work } }));
@@ -65,7 +41,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
 
     load.costMs = 2;
     await s.run(times(256, () => callOf(db).work()));
-    expect(load.longestMs).toBe(longestMs);
+    expect(load.longestMs).toBe(10);
   });
 
   test('a member that works through one batch for seconds is not stalled', async () => {

@@ -66,17 +66,16 @@ test('the apply queue observes the lower of its own limit and that of the batch'
   expect([0, 9, 2, 9].map((limit) => queue.next(limit) && queue.done().index)).toEqual([null, 3, 5, 7]);
 });
 
-test('typed commands notice the end of a slice after four calls, and continue in the next turn', async () => {
+test('typed commands notice the end of a slice after any call, and continue in the next turn', async () => {
   const clock = new ManualClock();
   let yields = 0;
   const slicer = new CallSlicer(clock, () => yields++);
   slicer.start();
   clock.stall(9);
-  expect(slicer.after(64)).toBeUndefined();
+  expect(slicer.afterCall()).toBeUndefined();
   clock.stall(1);
-  expect(slicer.after(3)).toBeUndefined();
 
-  const turn = slicer.after(1);
+  const turn = slicer.afterCall();
   expect([yields, clock.turn()]).toEqual([1, 1]);
   await turn;
 });
@@ -89,7 +88,7 @@ test.each([
   const slicer = new CallSlicer(clock);
   slicer.start();
   clock.stall(tookMs);
-  void slicer.after(64);
+  void slicer.afterCall();
 
   let turns = 0;
   for (; clock.turn() > 0; turns++) await null;

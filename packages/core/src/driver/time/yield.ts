@@ -59,8 +59,6 @@ export class StartupSlicer extends TimeSlicer {
   }
 }
 
-/** Reading the clock after every call would slow small calls down, so at least this many share a reading. */
-const CALLS_PER_READING = 4;
 /**
  * A heartbeat needs several turns to get from its timer to the socket. If a slow entry ran in each of them, the followers
  * would time out. So this many turns stay free after a slice that took twice its time.
@@ -75,7 +73,6 @@ export class CallSlicer {
   private readonly clock: Clock;
   private readonly onYield: (() => void) | undefined;
   private endMs = 0;
-  private calls = 0;
 
   constructor(clock: Clock, onYield?: () => void) {
     this.onYield = onYield;
@@ -84,20 +81,21 @@ export class CallSlicer {
 
   start(): void {
     this.endMs = this.clock.now() + SLICE_MS;
-    this.calls = 0;
   }
 
-  /** Call it after an entry with this many calls. If the slice is used up, it returns a promise of a later turn. */
-  after(calls: number): Promise<void> | undefined {
-    this.calls += calls;
-    if (this.calls < CALLS_PER_READING) return undefined;
-
-    this.calls = 0;
+  /** Call it after each call. If the slice is used up, it returns a promise of a later turn. */
+  afterCall(): Promise<void> | undefined {
     const overrunMs = this.clock.now() - this.endMs;
     if (overrunMs < 0) return undefined;
 
     this.onYield?.();
     return this.skipTurns(overrunMs < SLICE_MS ? 1 : TURNS_AFTER_OVERRUN);
+  }
+
+  /** Leaves a few turns to the reads that have waited for a slow batch. */
+  afterSlowBatch(): Promise<void> {
+    this.onYield?.();
+    return this.skipTurns(TURNS_AFTER_OVERRUN);
   }
 
   private async skipTurns(turns: number): Promise<void> {

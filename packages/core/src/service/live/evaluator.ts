@@ -40,6 +40,7 @@ export class LiveEvaluator {
   private readonly clock: Clock;
   private readonly stopped: AbortSignal;
   private readonly mustWait: () => boolean;
+  private readonly partialBatch: () => Promise<void> | null;
   private readonly groups = new Map<string, Group>();
   private stateVersion = 0;
   private hasWork = false;
@@ -47,9 +48,18 @@ export class LiveEvaluator {
   /** Subscribers share evaluations, so these run in the member's async context. */
   private readonly startWork = bindContext(() => this.work());
 
-  /** @param mustWait - Whether the state is unavailable to queries for the moment. */
-  constructor(clock: Clock, stopped: AbortSignal, mustWait: () => boolean = () => false) {
+  /**
+   * @param mustWait - Whether the state is unavailable to queries for the moment.
+   * @param partialBatch - Returns the end of a slow batch that is being applied. Polling can miss the gap before the next.
+   */
+  constructor(
+    clock: Clock,
+    stopped: AbortSignal,
+    mustWait: () => boolean = () => false,
+    partialBatch: () => Promise<void> | null = () => null,
+  ) {
     this.mustWait = mustWait;
+    this.partialBatch = partialBatch;
     this.clock = clock;
     this.stopped = stopped;
   }
@@ -101,6 +111,12 @@ export class LiveEvaluator {
       this.hasWork = false;
       let since = this.clock.now();
       for (const group of [...this.groups.values()]) {
+        const batch = this.partialBatch();
+        if (batch !== null) {
+          await Promise.allSettled([batch]);
+          since = this.clock.now();
+        }
+
         if (this.mustWait()) {
           this.hasWork = true;
         } else {

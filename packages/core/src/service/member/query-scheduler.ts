@@ -69,6 +69,11 @@ export class QueryScheduler {
     return result;
   }
 
+  /** Call it when `mustWait` has become false, if that may last too briefly to be noticed by polling. */
+  resume(): void {
+    this.runnable.drain();
+  }
+
   close(): void {
     for (const queue of [this.linearizable, this.stale, this.runnable]) queue.close();
   }

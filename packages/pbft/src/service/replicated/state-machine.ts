@@ -85,7 +85,7 @@ export function stateMachineOf(executor: Executor, slicer?: CallSlicer, hooks?: 
     slicer?.start();
     while (results.length < entries.length) {
       results.push(execute(entries[results.length]!));
-      const turn = slicer?.after(1);
+      const turn = slicer?.afterCall();
       if (turn !== undefined) return turn.then(() => executeFrom(entries, results));
     }
     return results;
