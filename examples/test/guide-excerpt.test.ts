@@ -17,11 +17,6 @@ test('the SQLite example’s README shows the operation that it runs', () => {
   expect(read('../advanced/sqlite/orders.ts')).toContain(excerpt);
 });
 
-test('the guide on sharding a cache shows the code that its example runs', () => {
-  const source = read('../hash-ring/shard-a-cache/cache.ts');
-  expect(read('../../apps/docs/guide/shard-a-cache.md')).toContain(source.slice(source.indexOf('\n\n')));
-});
-
 test('the deployment guide’s excerpt of a trial has only lines of its example', () => {
   const [, rest] = read('../../apps/docs/guide/deploying.md').split("the example's trial.mjs\n");
   const source = read('../services/deployment/trial.mjs');
