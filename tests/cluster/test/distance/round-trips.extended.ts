@@ -94,7 +94,7 @@ const TABLE = Array.from(section.matchAll(/^\| (.+?) \| (.+?) \| ([\d.]+) \| ([\
 
 test.each(Object.keys(SERVICES))('each operation of %s takes the published number of round trips', (name) => {
   const area = new WideArea(ROUND_TRIP_MS);
-  const rows = TABLE.filter(({ service }) => service === name);
+  const rows = TABLE.filter(({ service }) => service!.split(', ').includes(name));
   return area.run(async () => {
     const operations = await SERVICES[name]!(area);
     expect.soft(Object.keys(operations)).toEqual(rows.map(({ operation }) => operation));
