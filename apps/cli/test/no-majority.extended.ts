@@ -14,10 +14,9 @@ const POLL = { timeout: 60_000, interval: 200 };
 
 /** It makes the calls that its parent sends, and replies with their results. */
 const MEMBER = `
-  import { randomUUID } from 'node:crypto';
   const { family, isCorrected, ...options } = JSON.parse(process.argv[1]);
   const { replicate } = await import('@dsys/' + family + '/service');
-  const order = (ids) => ids[ids.push(randomUUID()) - 1];
+  const order = (ids) => ids[ids.push('order of ' + process.pid) - 1];
   const corrected = (ids) => ids[ids.push('order ' + ids.length) - 1];
   const db = await replicate({
     ...options,

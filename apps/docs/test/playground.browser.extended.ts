@@ -35,7 +35,7 @@ describeWith([CHROMIUM], 'the playground in a browser', () => {
     };
   }
 
-  test('on each protocol, a new definition survives a crash, and a command that uses crypto shows its divergence', async () => {
+  test('on each protocol, a new definition survives a crash, and a command that uses crypto is refused or diverges', async () => {
     const { page, write, press, see, close } = await open();
     await write(GUESTS);
     await press('Start cluster');
@@ -49,9 +49,10 @@ describeWith([CHROMIUM], 'the playground in a browser', () => {
       await see('.play-result', '→ 2');
       await see('.play-state', '<i>Zoë</i>');
       await press('Call draw');
-      await see('.kit-sentence', 'diverged');
-      await see('.play-member', 'differs');
+      if (protocol !== 'PBFT') await see('.play-result', 'is not deterministic');
     }
+    await see('.kit-sentence', 'diverged');
+    await see('.play-member', 'differs');
     await press('Make n2 lie');
     await press('Cut the link n3–n4');
     await see('.play-member', 'lying');

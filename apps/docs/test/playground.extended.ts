@@ -44,8 +44,16 @@ describe.each([
     expect(log).toEqual([]);
   });
 
-  test('the lottery diverges, unless it follows the advice in its comment', async () => {
-    const buggy = await play(preset('Buggy-lottery'), protocol);
+  test.runIf(protocol !== 'PBFT')('a trial refuses the lottery, except on PBFT, which has no trials', async () => {
+    const { calls, states } = await (await play(preset('Buggy-lottery'), protocol))(call('draw'));
+    expect(calls).toMatchObject([{ outcome: 'failed', result: expect.stringContaining('is not deterministic') }]);
+    expect(states).toEqual(ids.map(() => expect.stringContaining('winner: 0')));
+  });
+
+  test('the lottery diverges after its trials, unless it follows the advice in its comment', async () => {
+    const late = preset('Buggy-lottery').replace('draw(state) {', '$& if (state.winner < 3) return ++state.winner;');
+    const buggy = await play(late, protocol);
+    for (let draws = 0; draws < 3; draws++) await buggy(call('draw'));
     const advice = narrate(await buggy(call('draw')), protocol);
     expect(advice).toContain('diverged');
     expect(advice.includes('stop serving')).toBe(protocol !== 'PBFT');

@@ -290,11 +290,11 @@ describe.each(PROTOCOLS)('rolling deployments on %s', (_, testCluster) => {
     });
   });
 
-  test('a nondeterministic command is reported by every member', async () => {
+  test('a nondeterministic command that passes its trial is reported by every member', async () => {
     let outside = 0;
     const options = {
       checkIntervalMs: 500,
-      ...withCommands({ double: (state: { count: number }) => (state.count = ++outside) }),
+      ...withCommands({ double: (state: { count: number }) => (state.count = Math.max(2, ++outside)) }),
     };
     const { run, advance, member } = await virtualCluster(testCluster, options);
     await run(member('n1').call.add(1));

@@ -21,12 +21,20 @@ export const COMMAND_ROWS = [
     await db.call.stamp();
     await bench.cluster.member('n3').checkState();
   }),
-  row('a command stores a random ID in production', 'repaired', async (bench) => {
+  row('a command stores a random ID', 'refused', async (bench) => {
     const create = ({ items }: Untyped) => items.push(crypto.randomUUID());
+    const db = await bench.start(withCommands({ create }));
+    await bench.refused(db.call.create(), /"create" is not deterministic.*as an argument/);
+    await bench.deploy(withCommands({ create: [create, ({ items }: Untyped, id: string) => items.push(id)] }));
+    expect(await db.call.create(crypto.randomUUID())).toBe(1);
+  }),
+  row('a command stores a random ID after its trials', 'repaired', async (bench) => {
+    const create = ({ items }: Untyped, isPreview: boolean) => isPreview || items.push(crypto.randomUUID());
     function corrected(this: Untyped, { items }: Untyped) {
       return items.push(this.index);
     }
     const db = await bench.start(withCommands({ create }));
+    await bench.useUpTrials((member) => member.call.create(true));
     await db.call.create();
     await bench.reported('repaired', /not deterministic.*repair\(\{ from: ID \}\)/);
     await bench.deploy(withCommands({ create: [create, corrected] }));
@@ -58,12 +66,19 @@ export const COMMAND_ROWS = [
     await db.call.join();
     await bench.cluster.member('n3').checkState();
   }),
-  row('a command changes a module constant that it has stored', 'repaired', async (bench) => {
-    /** Each process has its own constant. */
+  row('a command changes a module constant that it has stored', 'refused', async (bench) => {
+    const tags: number[] = [];
+    const db = await bench.start(withCommands({ join: ({ items }: Untyped) => items.push(tags) && tags.push(1) }));
+    await bench.refused(db.call.join(), /not deterministic.*variable outside the state/);
+  }),
+  row('a command changes a module constant in a way that a trial misses', 'repaired', async (bench) => {
+    /** Each process has its own constant. Both runs of a trial set the same flag. */
     const joinWith =
-      (tags: number[]) =>
-      ({ items }: Untyped) =>
-        items.push(tags) && items.at(-1).push(1);
+      (flags: boolean[]) =>
+      ({ items }: Untyped) => {
+        flags[items.length] = true;
+        return items.push([flags.filter(Boolean).length]);
+      };
     const db = await bench.start(COUNTER);
     for (const id of bench.ids) await bench.deploy(withCommands({ join: joinWith([]) }), [id]);
     await db.call.join();

@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { row, type Untyped, type Workbench, withCommands } from './workbench.js';
 
-const order = ({ items }: Untyped, number: number) => items.push({ number, id: crypto.randomUUID() });
+const order = ({ items }: Untyped, number: number) => number > 0 && items.push({ number, id: crypto.randomUUID() });
 const orderV2 = ({ items }: Untyped, number: number) => items.push({ number, id: number });
 const CORRECTED = withCommands({ order: [order, orderV2] });
 const MIGRATING = {
@@ -20,8 +20,9 @@ async function expectRepairToWait(bench: Workbench): Promise<void> {
 }
 
 const busyRow = (steps: string, operate: (bench: Workbench) => Promise<void>) =>
-  row(`a busy command stores random IDs, and the operator ${steps}`, 'repaired', async (bench) => {
+  row(`a busy command stores random IDs after its trials, and the operator ${steps}`, 'repaired', async (bench) => {
     const db = await bench.start(withCommands({ order }));
+    await bench.useUpTrials((member) => member.call.order(0));
     const acknowledged: number[] = [];
     let number = 0;
     await bench.keepCalling(() => db.call.order(++number).then(() => acknowledged.push(number)));

@@ -82,6 +82,11 @@ export class Workbench {
     return cluster.connect();
   }
 
+  /** Makes enough harmless calls through each member that a command has no more trials. */
+  async useUpTrials(call: (db: Untyped) => Promise<unknown>): Promise<void> {
+    for (const id of this.ids) await Promise.all(Array.from({ length: 10 }, () => call(this.cluster.member(id))));
+  }
+
   /** Replaces the traffic. Calls may fail meanwhile, but must succeed again by the end of the row. */
   async keepCalling(call: () => Promise<unknown>): Promise<void> {
     await this.stopTraffic();

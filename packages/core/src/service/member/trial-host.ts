@@ -1,0 +1,20 @@
+/** Connects the trials of `replicated/trial-runs.ts` to a member. */
+import { bindContext } from '../../driver/requests/async-context.js';
+import { TrialRuns } from '../../replicated/trial-runs.js';
+import type { Replica } from './replica.js';
+
+/** Returns null for a custom state machine. Call it in the async context in which the member applies its log. */
+export function trialRunsOf(replica: Replica, fail: (error: Error) => void): TrialRuns | null {
+  const { settings, runner, machine, clock, signal, quarantine, replaceable } = replica;
+  if (!('initialState' in settings.application)) return null;
+
+  return new TrialRuns(settings.application, runner!, machine, {
+    clock,
+    fail,
+    inOwnContext: bindContext((trial) => trial()),
+    appliedIndex() {
+      const isUnfit = signal.aborted || quarantine.isExcluded || replaceable.isRestoring || replaceable.isReplacing;
+      return isUnfit ? null : replaceable.index;
+    },
+  });
+}
