@@ -27,6 +27,7 @@ const MANUALS = [
   'load-balancer',
   'pool',
   'sketches',
+  'unit-tests',
 ];
 const OTHER_CONCEPTS = ['distributed-lock', 'how-a-protocol-runs', 'quorum-store', 'shards'];
 
