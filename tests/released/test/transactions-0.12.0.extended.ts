@@ -68,6 +68,36 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     }
   });
 
+  test('a mixed cluster refuses Temporal values as the release does, and stores them after the rise', async ({
+    skip,
+  }) => {
+    skip(!globalThis.Temporal, 'this build of Node.js has no Temporal');
+    const day = () => new Temporal.PlainDate(2030, 1, 31);
+    const commands = {
+      store: (state: { due?: unknown }, due = day()) => void (state.due = due),
+      echo: () => day(),
+      clone: () => void structuredClone(day()),
+    };
+    const { start } = await setUp(THREE);
+    const startWith = (id: string, version: Version) => start(id, version, { state: {}, commands, queries: {} });
+    const [n1, , released] = await Promise.all(THREE.map((id) => startWith(id, id === 'n3' ? 'released' : 'current')));
+    const [call, releasedCall] = [n1!.call, released!.call];
+
+    for (const name of Object.keys(commands)) {
+      const { message } = await releasedCall[name]().catch((error: Error) => error);
+      expect(message).toContain('an instance of PlainDate');
+      await expect(call[name]()).rejects.toMatchObject({ message });
+    }
+    await expect(call.store(day())).rejects.toMatchObject({ name: 'NotApplied' });
+    await n1!.checkState();
+
+    await stopAbruptly(released!);
+    const n3 = await startWith('n3', 'current');
+    await until(() => n1!.status().formatLevel.active === FORMAT_LEVEL);
+    await call.store(day());
+    expect(await n3.read((state) => String(state.due))).toBe('2030-01-31');
+  });
+
   test('a cluster with one founder of the release rises once that is upgraded, and keeps its state', async () => {
     const { start } = await setUp(THREE);
     const [n1, n2, released] = await Promise.all([

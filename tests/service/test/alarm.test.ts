@@ -372,7 +372,7 @@ describe('an alarm that fails', () => {
     ...['2030-01-01', Number.NaN, Number.NEGATIVE_INFINITY, 1n, new Date(Number.NaN)].map((time) => [
       `at returns ${time}`,
       returning(time),
-      'alarm.at must be a number of milliseconds or a valid Date',
+      'alarm.at must be a number of milliseconds, a valid Date',
     ]),
   ])('backs off and warns once if %s, and recovers', async (_, options, detail) => {
     const s = await single({ ...options, checkIntervalMs: 0 });

@@ -1,8 +1,8 @@
 /** Sends one shard's entries of an import in batches, and skips those that an earlier attempt has stored. */
 import { xxh32 } from '@dsys/codec';
 import { NotApplied } from '../replicated/errors.js';
-import type { ImportRefusal } from '../replicated/shards/import.js';
-import type { ImportProgress, KeyValue } from '../replicated/shards/state.js';
+import type { ImportRefusal, ImportStart } from '../replicated/shards/import.js';
+import type { KeyValue } from '../replicated/shards/state.js';
 import type { Deadline } from '../service/deadline.js';
 import { callShard, type Links } from './links.js';
 
@@ -42,7 +42,7 @@ export const checksumWith = (checksum: number, key: string, value: Uint8Array): 
 export class ImportStream {
   readonly shard: number;
   /** The progress before this attempt. */
-  readonly stored: ImportProgress;
+  readonly stored: ImportStart;
   entries = 0;
   private readonly target: Endpoint;
   private checksum = 0;
@@ -50,7 +50,7 @@ export class ImportStream {
   private batchBytes = 0;
   private sending: Promise<unknown> = Promise.resolve();
 
-  constructor(target: Endpoint, shard: number, stored: ImportProgress) {
+  constructor(target: Endpoint, shard: number, stored: ImportStart) {
     this.target = target;
     this.shard = shard;
     this.stored = stored;

@@ -13,6 +13,7 @@ import { shardOf } from '../replicated/shards/store.js';
 import type { Summary } from '../replicated/shards/summary.js';
 import { type Deadline, interrupted } from '../service/deadline.js';
 import { isObject } from '../values/cbor/format.js';
+import { SHARD_FORMAT, shardFormat, type ValueFormat } from '../values/value-format.js';
 import { encodeValue } from '../values/values.js';
 import { accepted, checksumWith, type Endpoint, ImportStream, START_OVER } from './import-stream.js';
 import { callShard, type Links, readSummaries, totalKeys } from './links.js';
@@ -113,9 +114,10 @@ async function copy(
   { onProgress }: ImportOptions,
 ): Promise<Digest> {
   const digest = { keys: 0, checksum: 0 };
+  const format = shardFormat(streams.every(({ stored }) => stored.hasTemporal));
   for await (const page of pages) {
     if (target.newDeadline().signal?.aborted) throw interrupted('aborted');
-    for (const [key, value] of encodeEntries(page, digest)) {
+    for (const [key, value] of encodeEntries(page, digest, format)) {
       const stream = streams[shardOf(key, streams.length)]!;
       stream.add(key, value);
       if (stream.isFull) await stream.flush();
@@ -128,7 +130,11 @@ async function copy(
 }
 
 /** Validates the entries of a page, and adds them to `digest`. */
-function* encodeEntries(page: unknown, digest: Digest): Generator<[key: string, value: Uint8Array]> {
+function* encodeEntries(
+  page: unknown,
+  digest: Digest,
+  format: ValueFormat,
+): Generator<[key: string, value: Uint8Array]> {
   if (!Array.isArray(page)) throw wrongType('a page', 'an array of [key, value] pairs', page);
 
   for (const entry of page) {
@@ -137,7 +143,7 @@ function* encodeEntries(page: unknown, digest: Digest): Generator<[key: string, 
     checkKeys([key]);
     const subject = `the value of ${JSON.stringify(key)}`;
     if (!isObject(value)) throw wrongType(subject, 'an object', value);
-    const encoded = encodeValue(value, subject);
+    const encoded = encodeValue(value, subject, false, format);
     checkSize(subject, encoded.length, MAX_VALUE_BYTES);
     digest.keys++;
     digest.checksum = checksumWith(digest.checksum, key, encoded);
@@ -180,7 +186,7 @@ async function verifySource(source: Source, before: readonly Summary[], copied: 
   if (after.every(({ frozenAt }, shard) => frozenAt !== undefined && frozenAt === before[shard]!.frozenAt)) return;
 
   const current = { keys: 0, checksum: 0 };
-  for await (const page of source.export()) Array.from(encodeEntries(page, current));
+  for await (const page of source.export()) Array.from(encodeEntries(page, current, SHARD_FORMAT));
   if (current.checksum !== copied.checksum) {
     throw mismatch(`the source changed during the copy, so freeze() it first. ${START_OVER}`);
   }

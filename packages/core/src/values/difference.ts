@@ -1,5 +1,6 @@
 /** Compares two values of a service. Their bytes would not do, because those also depend on which objects are shared. */
 import { areEqualBytes, isObject } from './cbor/format.js';
+import { temporalClassOf, temporalText } from './temporal.js';
 import { NO_TYPES, type RegisteredTypes, typeOf } from './value-format.js';
 
 /** A path through linked records can have thousands of steps, so a longer one keeps only its two ends. */
@@ -58,6 +59,9 @@ const tagOf = (value: object): string => Object.prototype.toString.call(value).s
 type Part = readonly [string, unknown];
 
 export function partsOf(value: object): Part[] {
+  const temporalClass = temporalClassOf(value);
+  if (temporalClass !== null) return [['', temporalText(value, temporalClass)]];
+
   switch (tagOf(value)) {
     case 'Date':
       return [['', Number(value)]];

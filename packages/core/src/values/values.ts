@@ -11,7 +11,7 @@ import { isObject } from './cbor/format.js';
 import { Scanner } from './cbor/scanner.js';
 import type { Source } from './cbor/walker.js';
 import { CborWriter } from './cbor/writer.js';
-import type { ValueFormat } from './value-format.js';
+import { fullFormat, type RegisteredTypes, type ValueFormat } from './value-format.js';
 
 /** The steps of a traversal between two checks of the size. Checking at every step would slow down all values. */
 const STEPS = 2 ** 12;
@@ -39,8 +39,8 @@ export function encodeValue(
 }
 
 /** Like {@link encodeValue}, but it also rejects every part that decoding would not restore exactly. */
-export const encodeLosslessly = (value: unknown, name: string): Uint8Array =>
-  written({ value, name, isState: true, refusesLosses: true }).take();
+export const encodeLosslessly = (value: unknown, name: string, format?: ValueFormat): Uint8Array =>
+  written({ value, name, isState: true, format, refusesLosses: true }).take();
 
 /** Like {@link encodeValueView}, for the result of a function. It serializes `resolve(part)` in place of each part. */
 export const encodeResultView = (result: unknown, format: ValueFormat, resolve?: Source['resolve']): Uint8Array =>
@@ -94,6 +94,14 @@ export const decodeValueAt = (
   format?: ValueFormat,
   checkShared?: ValueCheck,
 ): unknown => Decoder.decodeWhole(bytes, start, format, checkShared);
+
+/** Whether a serialized state has a Temporal value without a registered type. */
+export function holdsTemporal(bytes: Uint8Array, types: RegisteredTypes): boolean {
+  const decoder = new Decoder(fullFormat(types));
+  decoder.write(bytes);
+  decoder.end();
+  return decoder.hasReadTemporal;
+}
 
 /** Whether every release can decode these bytes. */
 export function isInBasicFormat(bytes: Uint8Array): boolean {

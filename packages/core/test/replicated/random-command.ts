@@ -9,11 +9,15 @@ import { Queue, SavingQueue } from './instance-types.js';
 const KEYS = ['a', 'b', 'c', 'd', '0', '7', '3', 'toString'];
 const PRIMITIVES = [0, -0, 1, 2, Number.NaN, 'a', 'b', 'c', null, undefined, true, 5n];
 
+const isTemporal = (value: object): boolean => Object.prototype.toString.call(value).startsWith('[object Temporal.');
+
 export interface Features {
   /** Whether the command also creates frozen and sealed objects. */
   readonly freezes?: boolean;
   /** Whether it also creates instances of registered classes. */
   readonly hasInstances?: boolean;
+  /** Whether it also creates Temporal values. */
+  readonly hasTemporal?: boolean;
   /** Whether it also reads and writes through `original`. */
   readonly usesOriginal?: boolean;
 }
@@ -48,6 +52,13 @@ export function randomCommand(seed: number, state: object, features: Features): 
     creators.push(
       () => new Queue([below(9)]),
       () => new SavingQueue([below(9)]),
+    );
+  }
+  if (features.hasTemporal) {
+    creators.push(
+      () => new Temporal.PlainDate(2030, 1, 1 + below(3)),
+      () => new Temporal.ZonedDateTime(BigInt(below(3)), 'Europe/Berlin'),
+      () => Temporal.Duration.from({ milliseconds: 1_500 * below(3) }),
     );
   }
   if (features.freezes) {
@@ -139,6 +150,7 @@ export function randomCommand(seed: number, state: object, features: Features): 
       else if (target instanceof Date) see(target.setUTCSeconds(target.getUTCSeconds() + 1));
       else if (target instanceof Uint8Array) see(target.reverse()[below(3)]!++);
       else if (target instanceof Queue) see(below(3) ? target.items.push(below(9)) : target.items.shift());
+      else if (features.hasTemporal && isTemporal(target)) seeAll([String(target), target.add({ hours: 24 })]);
       else pick(onObject)(target);
     } catch (error) {
       trace.push((error as Error).name); // The target is frozen or sealed.

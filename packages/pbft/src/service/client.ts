@@ -171,7 +171,7 @@ function explained(kind: Operation['kind'], command: string, result: Uint8Array)
   if (result[0] === RESULT_KIND.unsupported) {
     throw new NotApplied(
       'unsupported-command',
-      `The members refused ${command}: they do not have it, accept did not return true, or an argument exceeds its type's maxArgumentBytes.`,
+      `The members refused ${command}: they do not have it, accept did not return true, or an argument exceeds its type's maxArgumentBytes. Below format version 6, they also refuse Temporal values.`,
     );
   }
 

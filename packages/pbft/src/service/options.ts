@@ -1,9 +1,15 @@
 /** Validates the options that members on disk and in memory share. */
-import { resolveOptions, wrongType } from '@dsys/codec';
+import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
 import type { Log } from '@dsys/core/driver';
-import { DEFINITION_NAMES, type Handlers, logOf, type UncheckedDefinition } from '@dsys/core/service/internal';
-import { FIRST_SERVICE_VERSION, SERVICE_VERSION } from '../codec/limits.js';
+import {
+  DEFINITION_NAMES,
+  type Handlers,
+  holdsTemporal,
+  logOf,
+  type UncheckedDefinition,
+} from '@dsys/core/service/internal';
+import { FIRST_SERVICE_VERSION, FULL_UNDO_VERSION, SERVICE_VERSION } from '../codec/limits.js';
 import { pbftHandlersOf } from './replicated/definition.js';
 import type { PbftMemberOptions } from './types.js';
 
@@ -41,5 +47,12 @@ export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinitio
   }
   resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES);
   checkInteger('maxFormatVersion', maxFormatVersion, FIRST_SERVICE_VERSION, SERVICE_VERSION);
+  if (maxFormatVersion < FULL_UNDO_VERSION && holdsTemporal(handlers.initialState, handlers.types)) {
+    throw outOfRange(
+      'maxFormatVersion',
+      `at least ${FULL_UNDO_VERSION} if state has Temporal values`,
+      maxFormatVersion,
+    );
+  }
   return { handlers, accept, maxFormatVersion, nodeOptions, metrics, log: logOf(options.log) };
 }

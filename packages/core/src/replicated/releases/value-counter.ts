@@ -7,11 +7,13 @@ import { isObject } from '../../values/cbor/format.js';
 import { ObjectMap } from '../../values/cbor/object-map.js';
 import { type Kind, Walker } from '../../values/cbor/walker.js';
 import { lossIn, refusalOf } from '../../values/losses.js';
+import { temporalText } from '../../values/temporal.js';
+import { builtInTemporalOf, type RegisteredTypes } from '../../values/value-format.js';
 import { HashMultiset, hashOf } from './hash-multiset.js';
 import { ITEMS, KEYS, OTHER_FIELDS, type Step } from './path-patterns.js';
 import type { Counts, Pattern, PatternTree, Side } from './pattern-tree.js';
 
-type BuiltInKind = Exclude<Kind, 'registered'>;
+type BuiltInKind = Exclude<Kind, 'registered' | 'Temporal'>;
 
 /** A container whose children are being counted. */
 interface Open {
@@ -26,16 +28,18 @@ interface Open {
 export class ValueCounter extends Walker {
   private readonly tree: PatternTree;
   private readonly side: Side;
+  private readonly types: RegisteredTypes;
   private readonly key: string | undefined;
   private open: Open | null = null;
   /** The containers that have been opened. They omit the root, so that a flat value needs no map. */
   private seen: ObjectMap<true> | null = null;
 
   /** @param key - The key, if the state is a value of a shard. */
-  constructor(tree: PatternTree, side: Side, state: unknown, key?: string) {
+  constructor(tree: PatternTree, side: Side, state: unknown, types: RegisteredTypes, key?: string) {
     super({ value: state, name: 'state', isState: true });
     this.tree = tree;
     this.side = side;
+    this.types = types;
     this.key = key;
   }
 
@@ -47,7 +51,10 @@ export class ValueCounter extends Walker {
     const pattern = this.open === null ? this.tree.root : this.nextPattern(this.open);
     const counts = pattern[this.side];
     const kind = isObject(value) ? classOrDictionary(value) : null;
-    if (kind === null || kind === 'Uint8Array') {
+    const temporalClass = kind === null && isObject(value) ? builtInTemporalOf(value, this.types) : null;
+    if (temporalClass !== null) {
+      this.countLeaf(counts, `${temporalClass} ${temporalText(value as object, temporalClass)}`);
+    } else if (kind === null || kind === 'Uint8Array') {
       this.countLeaf(counts, value);
     } else if (kind === 'Date') {
       this.countLeaf(counts, Number(value));

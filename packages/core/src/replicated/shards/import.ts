@@ -20,6 +20,11 @@ import { checkOwned, countKeys, writeValues } from './store.js';
 /** The reason why a command of an import had no effect. */
 export type ImportRefusal = 'in-use' | 'frozen' | 'superseded' | 'migrating' | 'other-state-version';
 
+export interface ImportStart extends ImportProgress {
+  /** Whether the shard's format level allows Temporal values. */
+  readonly hasTemporal?: true;
+}
+
 export interface ImportBatch {
   readonly attempt: number;
   readonly stateVersion: number;
@@ -32,11 +37,11 @@ const isCurrent = (state: ShardState, attempt: number): boolean =>
   isImporting(state) && state.imported!.attempt === attempt;
 
 /** Starts an attempt, and returns the progress of the earlier ones. */
-export function beginImport(state: ShardState, { index }: EntryContext): ImportProgress | ImportRefusal {
+export function beginImport(state: ShardState, { index, hasTemporal }: EntryContext): ImportStart | ImportRefusal {
   if (state.frozenAt !== undefined) return 'frozen';
   if (state.imported === undefined && (countKeys(state) > 0 || state.locks.size > 0)) return 'in-use';
   state.imported = { entries: 0, checksum: 0, isComplete: false, ...state.imported, attempt: index };
-  return state.imported;
+  return hasTemporal ? { ...state.imported, hasTemporal } : state.imported;
 }
 
 export function importValues(state: ShardState, context: EntryContext, batch: ImportBatch): ImportRefusal | null {

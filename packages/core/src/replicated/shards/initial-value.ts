@@ -4,6 +4,7 @@
  */
 
 import { areEqualBytes } from '../../values/cbor/format.js';
+import { SHARD_FORMAT } from '../../values/value-format.js';
 import { encodeValue } from '../../values/values.js';
 import { type Handlers, handlersFor } from '../definition.js';
 import { StartupFailed } from '../errors.js';
@@ -37,6 +38,7 @@ export function checkInitial({ initial, initialState, stateVersion }: Handlers, 
       runAsCommand(facts, () => initial!()),
       'state',
       true,
+      SHARD_FORMAT,
     ),
   );
   if (areEqualBytes(first!, second!) && !areEqualBytes(first!, stored)) {

@@ -9,6 +9,8 @@ export interface Held {
   readonly ticket: number;
   readonly stateVersion: number;
   readonly values: readonly KeyValue[];
+  /** Whether the shard's format level allows Temporal values. Each shard has its own level. */
+  readonly hasTemporal?: true;
 }
 
 /** A key is locked. The caller repeats its request with `place`. */

@@ -1,4 +1,4 @@
-/** Lets `structuredClone` copy views, which the native function refuses. */
+/** Lets `structuredClone` copy views and Temporal values, which the native function refuses. */
 import type { ValueFormat } from '../../values/value-format.js';
 import { copyValue } from '../../values/values.js';
 
@@ -29,6 +29,16 @@ const cloneOf =
     try {
       return native(value, options);
     } catch {
-      return native(copyValue(value, 'value', format), options);
+      return cloneOfCopy(native, copyValue(value, 'value', format), options, format);
     }
   };
+
+/** The copy has no views, so the native function refuses it only for a Temporal value, or for its options. */
+function cloneOfCopy(native: Clone, copy: unknown, options: unknown, { hasTemporal }: ValueFormat): unknown {
+  try {
+    return native(copy, options);
+  } catch (error) {
+    if (hasTemporal && options === undefined && (error as Error).name === 'DataCloneError') return copy;
+    throw error;
+  }
+}

@@ -5,6 +5,7 @@
  * equal. An object that is in several containers has the path on which the command has reached it first.
  */
 import { builtInClassOf } from '@dsys/codec';
+import { type TemporalClass, temporalText } from '../../values/temporal.js';
 import { NO_WRITES, withBytes, withValue } from '../digest.js';
 import { draftOf, type Operation, type Place, type Scope } from './draft.js';
 
@@ -44,6 +45,10 @@ export class WriteDigest {
     const kind = builtInClassOf(value as object);
     if (kind === 'Date') this.addValue(getTime.call(value));
     if (kind === 'Uint8Array') this.addBytes(value as Uint8Array);
+  }
+
+  addTemporal(value: object, name: TemporalClass): void {
+    this.sequence = withValue(withValue(this.sequence, name), temporalText(value, name));
   }
 
   addBytes(bytes: Uint8Array): void {

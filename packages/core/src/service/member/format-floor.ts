@@ -64,6 +64,11 @@ export class FormatFloor {
     return this.hasReportedHolders && !this.isReached;
   }
 
+  /** The level at which a new cluster will start, unless a founder lowers its limit meanwhile. */
+  get firstLevel(): number {
+    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.foundersLevel, this.context.settings.maxFormatLevel));
+  }
+
   private get isReached(): boolean {
     return this.context.registry().formatLevel >= MIN_FORMAT_LEVEL;
   }
@@ -112,12 +117,12 @@ export class FormatFloor {
    * one of them may have restarted with an older release, or this member with a lower limit.
    */
   private targetLevel(answers: ReadonlyMap<NodeId, Answer>): number {
-    const { registry, settings } = this.context;
+    const { registry } = this.context;
     // The entry that creates a state with registered types sets the level that those need.
     if (registry().formatLevel > FULL_VALUES_LEVEL) return MIN_FORMAT_LEVEL;
 
     const supported = [...answers.values()].flatMap((answer) => (answer.type === 'level' ? [answer.supported] : []));
-    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.foundersLevel, settings.maxFormatLevel, ...supported));
+    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.firstLevel, ...supported));
   }
 
   private async raise(level: number): Promise<boolean> {

@@ -4,6 +4,7 @@ import { shardedHandlersOf, shardService } from '../../replicated/shards/definit
 import { initialIgnored, isInitialEdited } from '../../replicated/shards/initial-value.js';
 import type { ShardState } from '../../replicated/shards/state.js';
 import type { DefinedSharded } from '../../replicated/shards/types.js';
+import { SHARD_FORMAT } from '../../values/value-format.js';
 import { decodeValue } from '../../values/values.js';
 import { type Replay, replayStored, type StoredData } from './replay.js';
 
@@ -25,7 +26,9 @@ export function shardReplayOf(
     const { initial, buckets } = replay.state as ShardState;
     if (isInitialEdited(handlers, handlers.stateVersion, initial)) throw initialIgnored(handlers.stateVersion);
     const state = new Map<string, unknown>();
-    for (const bucket of buckets.values()) for (const [key, value] of bucket) state.set(key, decodeValue(value));
+    for (const bucket of buckets.values()) {
+      for (const [key, value] of bucket) state.set(key, decodeValue(value, SHARD_FORMAT));
+    }
     return { ...replay, state };
   };
 }

@@ -105,7 +105,7 @@ export class ContentHasher extends Encoder {
     this.stack.push(open);
     if (depth >= SEARCHED_DEPTH) this.known.set(object, open);
     super.visit(object);
-    // The encoder does not enter bytes, dates and registered types.
+    // The encoder does not enter bytes, dates, Temporal values and registered types.
     if (this.depth === depth) this.leave();
   }
 

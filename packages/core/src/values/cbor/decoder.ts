@@ -6,6 +6,7 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
+import { isTemporalClass, temporalFrom } from '../temporal.js';
 import { BASIC_FORMAT, type ValueFormat } from '../value-format.js';
 import { MAJOR, TAG, TYPE_PREFIX } from './format.js';
 import { CborReader, EndOfInput, malformed } from './reader.js';
@@ -27,7 +28,14 @@ const SHORT_ARRAY: readonly unknown[] = /* @__PURE__ */ Array.from({ length: 16 
 /** Throws if a decoded value is not acceptable. */
 export type ValueCheck = (value: unknown) => void;
 
+const UNKNOWN_TYPE = 'it has an unknown type';
+
+/** A Temporal value in a format without them. It has the message of earlier releases, because a shard's command can fail with it. */
+export class TemporalRefused extends Error {}
+
 export class Decoder {
+  /** Whether the bytes so far had a Temporal value without a registered type. */
+  hasReadTemporal = false;
   private readonly format: ValueFormat;
   private value: unknown;
   private isComplete = false;
@@ -161,7 +169,12 @@ export class Decoder {
     if (name.startsWith(TYPE_PREFIX)) {
       return this.register(this.readRegistered(reader, name.slice(TYPE_PREFIX.length)), isShared);
     }
-    if (name !== 'utf16') throw malformed('it has an unknown type');
+    if (isTemporalClass(name)) {
+      if (!this.format.hasTemporal) throw new TemporalRefused(malformed(UNKNOWN_TYPE).message);
+      this.hasReadTemporal = true;
+      return this.register(temporalFrom(reader.expect('string'), name), isShared);
+    }
+    if (name !== 'utf16') throw malformed(UNKNOWN_TYPE);
 
     let text = '';
     for (let left = reader.expect<number>('array'); left > 0; left--) {

@@ -66,10 +66,10 @@ const kindOf = (bytes: Uint8Array): Operation['kind'] | undefined =>
 export const isQuery = (bytes: Uint8Array): boolean => kindOf(bytes) === 'queries';
 
 /** @throws Error if the bytes are malformed. */
-export function decodeOperation(bytes: Uint8Array, types: Types): Operation {
+export function decodeOperation(bytes: Uint8Array, types: Types, hasTemporal = true): Operation {
   const kind = kindOf(bytes);
   if (kind === undefined) throw new Error('The operation has an unknown header.');
-  const call = decodeUntrustedCall(bytes.subarray(HEADER_BYTES), types);
+  const call = decodeUntrustedCall(bytes.subarray(HEADER_BYTES), types, hasTemporal);
   if (!areTrees(call.args, types)) throw new Error('The arguments are not shallow trees.');
   return { kind, call };
 }

@@ -17,7 +17,7 @@ export type PbftFunctions<S> = Readonly<Record<string, (this: PbftContext, state
 
 /** The state of a service, and the functions that change and read it. It must be the same on all members. */
 export interface PbftDefinition<S, C, Q> extends Pick<ServiceDefinition<S, C, Q>, 'commands' | 'types'> {
-  /** The initial state: an object that holds JSON values, `Map`, `Set`, `Date`, `bigint`, `Uint8Array` and `types`. */
+  /** The initial state: an object that holds JSON values, `Map`, `Set`, `Date`, Temporal values, `bigint`, `Uint8Array` and `types`. */
   readonly state: S;
   /**
    * The functions that read the state. Any change that one makes, such as a `sort`, is undone.
