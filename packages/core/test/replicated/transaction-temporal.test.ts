@@ -95,23 +95,10 @@ test('a digest shows a stored value, wherever it came from', () => {
 test('each class has its frozen digest', () => {
   const digests = temporalValues().map((value) => digestOf((s) => void (s.due = value)));
   expect(new Set(digests).size).toBe(digests.length);
-  expect(digests).toMatchInlineSnapshot(`
-    [
-      -1607042320,
-      -939703739,
-      262493173,
-      -2080951324,
-      -1229227491,
-      249681045,
-      971309005,
-      -1334021611,
-      -1875565345,
-      -1091651054,
-      94732692,
-      75085557,
-      1255668292,
-    ]
-  `);
+  expect(digests).toEqual([
+    -1607042320, -939703739, 262493173, -2080951324, -1229227491, 249681045, 971309005, -1334021611, -1875565345,
+    -1091651054, 94732692, 75085557, 1255668292,
+  ]);
 });
 
 test('below level 8, a snapshot has them only if the initial state had', async () => {
