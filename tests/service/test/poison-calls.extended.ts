@@ -139,10 +139,25 @@ test('a call that exhausts the heap is named, and can be refused', async () => {
   await supervisor.restart({ flags });
   const call = await supervisor.connect();
   await call.split(100, 25);
+  // These calls use up the command's trials, so the next one reaches the log.
+  await Promise.all(Array.from({ length: 10 }, () => call.label(0)));
   call.label(-1).catch(() => undefined);
 
   const { command, firstStatement } = await supervisor.diagnose(/out of memory/, flags);
   expect(command).toBe('label');
   await supervisor.restart({ flags, firstStatement });
+  expect(await (await supervisor.connect()).split(1, 1)).toBe(5);
+});
+
+test('a call that exhausts the heap in its trial is not logged, so a restart needs no edit', async () => {
+  const flags = ['--max-old-space-size=64'];
+  const supervisor = await supervisorOf('Raft');
+  await supervisor.restart({ flags });
+  const call = await supervisor.connect();
+  await call.split(100, 25);
+  call.label(-1).catch(() => undefined);
+
+  await supervisor.printed(/out of memory/);
+  await supervisor.restart({ flags });
   expect(await (await supervisor.connect()).split(1, 1)).toBe(5);
 });

@@ -25,6 +25,9 @@ const SLOW_RUN_MS = 10;
 /** After a run of this length, a second one could cause an election. It is a third of the default election timeout. */
 const MAX_FIRST_RUN_MS = 100;
 
+/** The log rejects a call without an active version, so it needs no trial. */
+const NO_VERSION = 0;
+
 /** The member that runs the trials. */
 export interface TrialHost {
   readonly clock: { now(): number };
@@ -72,9 +75,7 @@ export class TrialRuns {
    */
   refusalOf(name: string, signature: number, payload: Uint8Array): NotApplied | null {
     const { dispatch } = this.machine;
-    const version = dispatch.versionOf('commands', { name, signature });
-    if (version === null) return null;
-
+    const version = dispatch.versionOf('commands', { name, signature }) ?? NO_VERSION;
     const versions = handlersFor(this.handlers, dispatch.release.stateVersion)?.commands.get(name);
     const handler = versions?.[version - 1]?.get(signature);
     if (handler === undefined || isComplete(this.histories.get(handler)) || !this.canRun()) return null;
