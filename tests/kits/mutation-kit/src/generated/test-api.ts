@@ -41,6 +41,13 @@ export async function collect(path: string, load: () => Promise<unknown>): Promi
   return collected;
 }
 
+/** The argument of tests and hooks. A skipped test fails even without a mutant, so it is reported and ignored. */
+const CONTEXT = {
+  skip(condition: unknown = true, reason: unknown = condition): void {
+    if (condition) throw new Error(`skipped: ${reason}`);
+  },
+};
+
 /** Runs a test with all its hooks. Rejects with the first error. */
 export async function runTest(test: Test): Promise<void> {
   file = test.file;
@@ -48,10 +55,10 @@ export async function runTest(test: Test): Promise<void> {
   const errors: unknown[] = [];
   try {
     for (const hook of test.suites.flatMap(({ before }) => before)) {
-      const cleanup = await hook();
+      const cleanup = await hook(CONTEXT);
       if (typeof cleanup === 'function') cleanups.push(cleanup as Body);
     }
-    await test.body();
+    await test.body(CONTEXT);
   } catch (error) {
     errors.push(error);
   }
