@@ -8,6 +8,11 @@ import { TYPES } from './instance-types.js';
 import { bytesOf, call, level7RunnerOf, runnerOf } from './runner.js';
 
 const day = (number: number) => new Temporal.PlainDate(2030, 1, number);
+const date = {
+  is: (value: object) => value instanceof Temporal.PlainDate,
+  toBytes: (value) => Uint8Array.of(value.day),
+  fromBytes: ([number]: Uint8Array) => day(number!),
+};
 const restored = (state: object, types?: object) => {
   const runner = runnerOf(state, types);
   runner.state = copyValue(state, 'state', runner.format);
@@ -59,14 +64,23 @@ test('structuredClone copies them in a command', () => {
   expect(() => call(runner, (s) => structuredClone(s, { transfer: [new ArrayBuffer(1)] }))).toThrow('not be cloned');
 });
 
+test('structuredClone fails as before on a registered one at level 7, and on an exhausted stack', () => {
+  const runner = level7RunnerOf({}, { date });
+  runner.format = fullFormat(runner.format.types, false);
+  expect(() => call(runner, () => structuredClone(day(1)))).toThrow('not be cloned');
+
+  let list = {};
+  for (let i = 0; i < 20_000; i++) list = { list };
+  expect(() => call(runnerOf(list), (s) => void structuredClone(s))).toThrow('Maximum call stack size exceeded');
+});
+
 test('a registered type keeps precedence', () => {
-  const date = {
-    is: (value: object) => value instanceof Temporal.PlainDate,
-    toBytes: (value) => Uint8Array.of(value.day),
-    fromBytes: ([number]: Uint8Array) => day(number!),
-  };
   const runner = runnerOf({}, { date });
-  call(runner, (s) => void (s.due = new Temporal.PlainDate(1999, 9, 9)));
+  const digests = [day(9), new Temporal.PlainDate(1999, 9, 9)].map((due) => {
+    call(runner, (s) => void (s.due = due));
+    return runner.lastDigest;
+  });
+  expect(digests[0]).toBe(digests[1]);
   expect(call(runner, (s) => [String(s.due), Object.isFrozen(s.due)])).toEqual(['2030-01-09', false]);
   expect(bytesOf(runner)).toContain(Buffer.from('x:date').toString('hex'));
 });

@@ -42,6 +42,11 @@ test('a home at level 7 fails like release 0.12.0 on a Temporal value of another
   );
 });
 
+test('the start of an import tells whether the shard has reached level 8', () => {
+  expect(shardAt(8, 0).call('$beginImport')).toHaveProperty('hasTemporal', true);
+  expect(shardAt(7, 0).call('$beginImport')).not.toHaveProperty('hasTemporal');
+});
+
 test('a migration needs level 8 for a Temporal value, in its result and in the initial value', () => {
   const migrate = (hasTemporal: boolean, initial: unknown[], result: unknown[]): unknown => {
     const shard = shardAt(7, 0);
