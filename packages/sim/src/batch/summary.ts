@@ -64,7 +64,7 @@ export class Summary {
 
     if (report.isUnchecked === true) this.unchecked++;
     if (report.violation !== null) this.violations.push({ seed: report.seed, ...report.violation });
-    for (const of of ['acknowledged', 'asked', 'events', 'deliveries', 'virtualUs'] as const) sums[of] += report[of];
+    for (const sum of ['acknowledged', 'asked', 'events', 'deliveries', 'virtualUs'] as const) sums[sum] += report[sum];
     add(this.profiles, report.profile, 1);
     for (const [kind, count] of Object.entries(report.faults)) add(this.faults, kind, count);
     for (const [what, count] of Object.entries(report.sometimes)) add(this.sometimes, what, count);
