@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import type { Plugin, UserWorkspaceConfig, ViteUserConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
-import { IGNORED_FOLDERS, isSlow, selectTiers, slowFiles, TIERS, type Tier } from './vitest.tiers.js';
+import { IGNORED_FOLDERS, isSlow, selectTiers, slowFiles, TIERS, type Tier } from './vitest.tiers.ts';
 
 type Settings = NonNullable<UserWorkspaceConfig['test']>;
 

@@ -1,6 +1,6 @@
 /** Each workspace re-exports this file, because vitest looks in no parent folder. `vitest.tiers.ts` says which tests it runs. */
 import { join } from 'node:path';
-import { tests } from './vitest.base.js';
+import { tests } from './vitest.base.ts';
 
 const MACOS =
   process.env['DSYS_IMITATE_MACOS'] === '1'

@@ -10,8 +10,8 @@
  *
  * Exits with code 1 if a benchmark fails, and 2 on a usage error.
  */
-import { ROOT } from './check/program.js';
-import { type Member, readMembers } from './check/workspace.js';
+import { ROOT } from './check/program.ts';
+import { type Member, readMembers } from './check/workspace.ts';
 import { spawnSync } from './spawn.mjs';
 
 function main(args: readonly string[]): number {

@@ -7,8 +7,8 @@
  * tests and `npm run check`. On a usage error, the command writes nothing and exits with code 2.
  */
 import { parseArgs } from 'node:util';
-import { ROOT } from './check/program.js';
-import { newPackage } from './new-package/write.js';
+import { ROOT } from './check/program.ts';
+import { newPackage } from './new-package/write.ts';
 
 const USAGE = 'npm run new -- NAME [--description "One sentence: what a user gets."]';
 

@@ -1,8 +1,8 @@
 /** Creates publishable tarballs with `pnpm pack`. Unlike `npm pack`, it rewrites `workspace:` and `catalog:` ranges. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { output, program } from './check/program.js';
-import type { Manifest, Member } from './check/workspace.js';
+import { output, program } from './check/program.ts';
+import type { Manifest, Member } from './check/workspace.ts';
 
 /**
  * Packs a built package into a new folder below `folder`, and returns the tarball's path. Throws with pnpm's output on

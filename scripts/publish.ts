@@ -11,14 +11,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { inParallel, output, ROOT } from './check/program.js';
-import { type Member, memberNamed, published, readMembers, withDependencies } from './check/workspace.js';
-import { packEdited } from './pack.js';
-import { requireReleaseCommit, requireRepository } from './release/checkout.js';
-import { withNpmInstall } from './release/install-text.js';
-import { Registry } from './release/registry.js';
-import { linkedToRepository } from './release/repository-links.js';
-import { readSettings } from './release/settings.js';
+import { inParallel, output, ROOT } from './check/program.ts';
+import { type Member, memberNamed, published, readMembers, withDependencies } from './check/workspace.ts';
+import { packEdited } from './pack.ts';
+import { requireReleaseCommit, requireRepository } from './release/checkout.ts';
+import { withNpmInstall } from './release/install-text.ts';
+import { Registry } from './release/registry.ts';
+import { linkedToRepository } from './release/repository-links.ts';
+import { readSettings } from './release/settings.ts';
 
 const USAGE = `Usage: npm run release [-- OPTION …]
 

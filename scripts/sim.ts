@@ -7,8 +7,8 @@
  *     npm run mutants -- raft --only R3
  *     npm run sim -- --help
  */
-import { main, mutantsCommand } from '../tests/kits/sim-kit/src/index.js';
-import { ROOT } from './check/program.js';
+import { main, mutantsCommand } from '../tests/kits/sim-kit/src/index.ts';
+import { ROOT } from './check/program.ts';
 
 const interrupted = new AbortController();
 process.once('SIGINT', () => interrupted.abort()); // A second SIGINT terminates the process as usual.

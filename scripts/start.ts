@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { placeholderPage } from '../apps/docs/build/placeholder.js';
-import { type Served, serve, serveNear } from '../apps/docs/build/serve.js';
+import { placeholderPage } from '../apps/docs/build/placeholder.ts';
+import { type Served, serve, serveNear } from '../apps/docs/build/serve.ts';
 import { spawn, spawnSync } from './spawn.mjs';
 
 const root = join(import.meta.dirname, '..');

@@ -10,8 +10,8 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { SCOPE } from './check/dependencies.js';
-import { output, ROOT } from './check/program.js';
+import { SCOPE } from './check/dependencies.ts';
+import { output, ROOT } from './check/program.ts';
 import {
   type Manifest,
   type Member,
@@ -20,10 +20,10 @@ import {
   readMembers,
   runtimeDependencies,
   withDependencies,
-} from './check/workspace.js';
-import { packEdited } from './pack.js';
-import { linkedToRepository } from './release/repository-links.js';
-import { readSettings } from './release/settings.js';
+} from './check/workspace.ts';
+import { packEdited } from './pack.ts';
+import { linkedToRepository } from './release/repository-links.ts';
+import { readSettings } from './release/settings.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'dsys-tarballs-'));
 try {

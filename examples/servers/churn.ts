@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { NodeState, Pool } from '@dsys/hashring/pool';
-import type { ServerProcess } from './server-process.js';
+import type { ServerProcess } from './server-process.ts';
 
 const CALLERS = 64;
 const KEYS = 1_000;

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../advanced/http-kv/free-ports.js';
+import { freePorts } from '../advanced/http-kv/free-ports.ts';
 
 const children = new Set<ChildProcess>();
 process.on('exit', () => {

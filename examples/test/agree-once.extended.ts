@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('agree-once: three processes agree on one configuration across crashes', async () => {
   const lines = await run('advanced/agree-once/main.ts');

@@ -1,7 +1,7 @@
 /** Only the safe variants are asserted, because finding an anomaly depends on timing. `tests/live` measures that. */
 import { POSTGRES, REDIS, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 const outputOf = async (example: string): Promise<string> => (await run(`testing/${example}/main.ts`)).join('\n');
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('classify: the quorum store ranges from AP to CP with its settings, and Raft and Multi-Paxos are CP', async () => {
   const letters = (await run('testing/classify/main.ts')).map((line) => line.split(/ {2,}/).slice(0, 3));

@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { MOUNTS, OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { COMPOSE, instruction, KUBERNETES, type Variables } from './deployment-platforms.js';
-import { POLLING, Site } from './deployment-site.js';
+import { COMPOSE, instruction, KUBERNETES, type Variables } from './deployment-platforms.ts';
+import { POLLING, Site } from './deployment-site.ts';
 
 for (const platform of [KUBERNETES, COMPOSE])
   testWith(

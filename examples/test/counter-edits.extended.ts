@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, test } from 'vitest';
-import { execute, installPackages } from './deployment-site.js';
+import { execute, installPackages } from './deployment-site.ts';
 
 const README = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
 const COUNTER = README.split(/```(?:js)?\n/).find((block) => block.includes("name: 'counter'"))!;

@@ -10,8 +10,8 @@ import { APISERVER, type ApiServer, command, ETCD, OPENSSL, pathOf, startApiServ
 import { freePort } from '@dsys/machine-kit/ports';
 import { openLog } from '@dsys/wal/file';
 import { expect, onTestFinished, vi } from 'vitest';
-import { KUBERNETES, type PodSpec, type Program, programOfPod, read, type Variables } from './deployment-platforms.js';
-import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.js';
+import { KUBERNETES, type PodSpec, type Program, programOfPod, read, type Variables } from './deployment-platforms.ts';
+import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.ts';
 
 const CONTROLLERS = command('kube-controller-manager', "(not in Debian: use conda-forge's kubernetes-server)");
 const KUBECTL = command('kubectl', "(use conda-forge's kubernetes-client)");

@@ -10,7 +10,7 @@ import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { build } from 'esbuild';
 import { onTestFailed, onTestFinished } from 'vitest';
-import { EXAMPLE, type Probe, type Program, read, type Variables, variablesIn } from './deployment-platforms.js';
+import { EXAMPLE, type Probe, type Program, read, type Variables, variablesIn } from './deployment-platforms.ts';
 
 export const POLLING = { timeout: 240_000, interval: 100 };
 export const execute = promisify(execFile);

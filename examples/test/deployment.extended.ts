@@ -16,8 +16,8 @@ import {
   read,
   SYSTEMD_UNITS,
   type Variables,
-} from './deployment-platforms.js';
-import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.js';
+} from './deployment-platforms.ts';
+import { execute, POLLING, type Release, Site, type Supervised, startServer, writeScript } from './deployment-site.ts';
 
 const ALL = [0, 1, 2];
 const FAILED_TRIAL = 'This code diverged during its trial.';

@@ -8,7 +8,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory, type Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
-import { PING_DEFAULTS, type PingWords, pingCounter } from '../advanced/ping-counter/protocol.js';
+import { PING_DEFAULTS, type PingWords, pingCounter } from '../advanced/ping-counter/protocol.ts';
 
 const counter: StateMachine = {
   apply: (entries) => entries.map(() => new Uint8Array(0)),

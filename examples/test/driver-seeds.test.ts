@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runSeed, type Sometimes } from './driver-seeds.js';
+import { runSeed, type Sometimes } from './driver-seeds.ts';
 
 const asked = process.env['DSYS_SEED'];
 const seeds = asked === undefined ? Array.from({ length: 20 }, (_, i) => i + 1) : [Number(asked)];

@@ -6,7 +6,7 @@ import { below, chance, pick, type Random, seededRandom, split } from '@dsys/cor
 import { Driver, ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
-import { PING_DEFAULTS, type PingWords, pingCounter } from '../advanced/ping-counter/protocol.js';
+import { PING_DEFAULTS, type PingWords, pingCounter } from '../advanced/ping-counter/protocol.ts';
 
 interface Running {
   readonly driver: Driver<PingWords>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('same-placement: placement matches libmemcached and Redis', { tags: 'extended' }, async () => {
   const lines = await run('hash-ring/same-placement.ts');

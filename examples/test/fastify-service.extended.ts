@@ -11,7 +11,7 @@ import type { Kv, RunRecord } from '@dsys/kv';
 import { connectKv } from '@dsys/kv/etcd-client';
 import { Bundles } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, onTestFailed, test, vi } from 'vitest';
-import { Billing, type Call } from './billing.js';
+import { Billing, type Call } from './billing.ts';
 
 const TIMEOUT_MS = 240_000;
 const billing = new Billing();

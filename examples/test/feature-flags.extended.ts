@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { freePorts } from '../advanced/http-kv/free-ports.js';
-import { ended, run, start } from './example.js';
+import { freePorts } from '../advanced/http-kv/free-ports.ts';
+import { ended, run, start } from './example.ts';
 
 test('feature-flags: three processes agree on a flag and stay available when one is killed', async () => {
   expect(await run('advanced/feature-flags/main.ts')).toEqual([

@@ -3,8 +3,8 @@ import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { replicate } from '@dsys/raft/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { metadata } from '../services/file-metadata/metadata.js';
-import { ended, run, start } from './example.js';
+import { metadata } from '../services/file-metadata/metadata.ts';
+import { ended, run, start } from './example.ts';
 
 test('file-metadata: the tree and the chunk locations survive a leader crash', async () => {
   expect(await run('services/file-metadata/main.ts')).toEqual([

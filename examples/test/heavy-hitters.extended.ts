@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('heavy-hitters: merged estimates are within their error bounds', async () => {
   const lines = await run('sketches/heavy-hitters.ts');

@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { certify, OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect, test, vi } from 'vitest';
-import { Client } from '../advanced/http-kv/client.js';
-import { freePorts } from '../advanced/http-kv/free-ports.js';
-import type { Node } from '../advanced/http-kv/protocols.js';
-import { clientUrl } from '../advanced/http-kv/reached-at.js';
-import { decode, encode, Store } from '../advanced/http-kv/store.js';
-import { ended, run, start } from './example.js';
+import { Client } from '../advanced/http-kv/client.ts';
+import { freePorts } from '../advanced/http-kv/free-ports.ts';
+import type { Node } from '../advanced/http-kv/protocols.ts';
+import { clientUrl } from '../advanced/http-kv/reached-at.ts';
+import { decode, encode, Store } from '../advanced/http-kv/store.ts';
+import { ended, run, start } from './example.ts';
 
 test.concurrent.each(['raft', 'paxos'])(
   'http-kv with %s: requests are applied once across a graceful shutdown and a crash',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('cron-job: the job continues after kill -9 during a run, and no tick runs twice', async () => {
   expect(await run('key-value/cron-job/main.ts')).toEqual([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('lease-lock: simulation finds and shrinks a write after lease expiry, and fencing fixes it', async () => {
   const lines = await run('testing/lease-lock/main.ts', '--seeds', '12');

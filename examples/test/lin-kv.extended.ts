@@ -2,11 +2,11 @@ import { fileURLToPath } from 'node:url';
 import { ClientSession, decodeCommand } from '@dsys/core/sessions';
 import { OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { Client } from '../advanced/lin-kv/client.js';
-import { readOptions } from '../advanced/lin-kv/options.js';
-import { answerOf, applyOnce, type Command, valueIn } from '../advanced/lin-kv/register.js';
-import { encodeOperation } from '../advanced/lin-kv/store.js';
-import { Trio } from './lin-kv.js';
+import { Client } from '../advanced/lin-kv/client.ts';
+import { readOptions } from '../advanced/lin-kv/options.ts';
+import { answerOf, applyOnce, type Command, valueIn } from '../advanced/lin-kv/register.ts';
+import { encodeOperation } from '../advanced/lin-kv/store.ts';
+import { Trio } from './lin-kv.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const leaderOf = async (client: Client): Promise<string> => {

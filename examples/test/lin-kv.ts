@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { certify } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Credentials } from '../advanced/lin-kv/port.js';
-import { type Running, start } from './example.js';
+import type { Credentials } from '../advanced/lin-kv/port.ts';
+import { type Running, start } from './example.ts';
 
 export class Trio {
   readonly ids = ['n1', 'n2', 'n3'] as const;

@@ -10,10 +10,10 @@ import { Pool as Connections } from 'undici';
 import undiciTimers from 'undici/lib/util/timers.js';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { createProxy } from '../hash-ring/load-balancer/proxy.js';
-import { openRouter } from '../hash-ring/load-balancer/router.js';
-import { openWebSocket } from '../hash-ring/load-balancer/websocket.js';
-import { type Backends, describeEachScheme, secure, trustNewAuthority } from './http-backends.js';
+import { createProxy } from '../hash-ring/load-balancer/proxy.ts';
+import { openRouter } from '../hash-ring/load-balancer/router.ts';
+import { openWebSocket } from '../hash-ring/load-balancer/websocket.ts';
+import { type Backends, describeEachScheme, secure, trustNewAuthority } from './http-backends.ts';
 
 const SESSIONS = Array.from({ length: 40 }, (_, i) => `session-${i}`);
 const EVENTUALLY = { timeout: 20_000 };

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { Ring } from '@dsys/hashring';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { moveTo } from '../hash-ring/migrate/move.js';
-import { acceptLoss, initRing } from '../hash-ring/migrate/setup.js';
-import { run } from './example.js';
-import { connect, epochOf, failure, KEYS, POLLING, startFleet, startServer } from './migrate-fleet.js';
+import { moveTo } from '../hash-ring/migrate/move.ts';
+import { acceptLoss, initRing } from '../hash-ring/migrate/setup.ts';
+import { run } from './example.ts';
+import { connect, epochOf, failure, KEYS, POLLING, startFleet, startServer } from './migrate-fleet.ts';
 
 const SNAPSHOTS = 'save 3600 1000000';
 const disable = (command: string) => `rename-command ${command} ""`;

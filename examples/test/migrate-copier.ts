@@ -1,8 +1,8 @@
 /** A copier that kills itself after the first page of a phase. Its argument is JSON: `{ servers, seeds, phase }`. */
 import { Ring } from '@dsys/hashring';
-import type { Server } from '../hash-ring/migrate/layout.js';
-import { moveTo } from '../hash-ring/migrate/move.js';
-import { RedisStore } from '../hash-ring/migrate/redis-store.js';
+import type { Server } from '../hash-ring/migrate/layout.ts';
+import { moveTo } from '../hash-ring/migrate/move.ts';
+import { RedisStore } from '../hash-ring/migrate/redis-store.ts';
 
 const { servers, seeds, phase }: { servers: Server[]; seeds: string[]; phase: string } = JSON.parse(process.argv[2]!);
 

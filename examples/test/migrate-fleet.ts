@@ -5,12 +5,12 @@ import { Ring, type RingOptions } from '@dsys/hashring';
 import { newFolder } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished } from 'vitest';
-import { ShardedClient } from '../hash-ring/migrate/client.js';
-import { type MoveOptions, moveTo, type Progress } from '../hash-ring/migrate/move.js';
-import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.js';
-import { RedisStore } from '../hash-ring/migrate/redis-store.js';
-import { initRing } from '../hash-ring/migrate/setup.js';
-import { startRedis } from '../servers/server-process.js';
+import { ShardedClient } from '../hash-ring/migrate/client.ts';
+import { type MoveOptions, moveTo, type Progress } from '../hash-ring/migrate/move.ts';
+import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.ts';
+import { RedisStore } from '../hash-ring/migrate/redis-store.ts';
+import { initRing } from '../hash-ring/migrate/setup.ts';
+import { startRedis } from '../servers/server-process.ts';
 
 export const POLLING = { timeout: 60_000 };
 export const connect = (address: string) => new RedisStore(address, { timeoutMs: 120_000 });

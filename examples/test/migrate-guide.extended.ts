@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { libketama } from '@dsys/hashring/compat';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { POLLING, startFleet } from './migrate-fleet.js';
-import { compile, declareIntact, EXAMPLES, STOPPED } from './migrate-project.js';
+import { POLLING, startFleet } from './migrate-fleet.ts';
+import { compile, declareIntact, EXAMPLES, STOPPED } from './migrate-project.ts';
 
 const GUIDE = readFileSync(join(EXAMPLES, '../apps/docs/guide/add-or-remove-a-server.md'), 'utf8');
 const KEYS = Array.from({ length: 1_500 }, (_, i) => `key:${i}`);

@@ -7,8 +7,8 @@ import { Random } from '@dsys/codec/testing';
 import { Bundles, describeWith, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { expect, onTestFinished, test } from 'vitest';
-import { LAYOUT_KEY, SCRIPTS } from '../hash-ring/migrate/redis-scripts.js';
-import { delaying, type Fleet, gate, losingReplies, POLLING, pausedMove, startFleet } from './migrate-fleet.js';
+import { LAYOUT_KEY, SCRIPTS } from '../hash-ring/migrate/redis-scripts.ts';
+import { delaying, type Fleet, gate, losingReplies, POLLING, pausedMove, startFleet } from './migrate-fleet.ts';
 
 type Command = [name: string, ...args: (string | number)[]];
 type Client = { run(name: string, key: string, ...args: (string | number)[]): Promise<unknown>; close(): void };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import type { Redis } from 'ioredis';
-import type { Fleet } from './migrate-fleet.js';
+import type { Fleet } from './migrate-fleet.ts';
 
 export const EXAMPLES = join(import.meta.dirname, '..');
 export const STOPPED = join(EXAMPLES, 'hash-ring/move-stopped');

@@ -5,12 +5,12 @@ import { inspect } from 'node:util';
 import { Ring } from '@dsys/hashring';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { describeKey } from '../hash-ring/migrate/layout.js';
-import { moveTo } from '../hash-ring/migrate/move.js';
-import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.js';
-import { RedisStore } from '../hash-ring/migrate/redis-store.js';
-import { run } from './example.js';
-import { connect, epochOf, failure, filled, KEYS, POLLING, pausedMove, startFleet } from './migrate-fleet.js';
+import { describeKey } from '../hash-ring/migrate/layout.ts';
+import { moveTo } from '../hash-ring/migrate/move.ts';
+import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.ts';
+import { RedisStore } from '../hash-ring/migrate/redis-store.ts';
+import { run } from './example.ts';
+import { connect, epochOf, failure, filled, KEYS, POLLING, pausedMove, startFleet } from './migrate-fleet.ts';
 
 const as = (username: string) => ({
   connect: (address: string) => new RedisStore(address, { username, password: 'secret', timeoutMs: 120_000 }),

@@ -8,12 +8,12 @@ import { twemproxy } from '@dsys/hashring/compat';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { moveTo } from '../hash-ring/migrate/move.js';
-import { CONNECTION_NAME } from '../hash-ring/migrate/redis-connection.js';
-import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.js';
-import { RedisStore } from '../hash-ring/migrate/redis-store.js';
-import { acceptLoss, initRing } from '../hash-ring/migrate/setup.js';
-import { ended, run, start } from './example.js';
+import { moveTo } from '../hash-ring/migrate/move.ts';
+import { CONNECTION_NAME } from '../hash-ring/migrate/redis-connection.ts';
+import { LAYOUT_KEY } from '../hash-ring/migrate/redis-scripts.ts';
+import { RedisStore } from '../hash-ring/migrate/redis-store.ts';
+import { acceptLoss, initRing } from '../hash-ring/migrate/setup.ts';
+import { ended, run, start } from './example.ts';
 import {
   connect,
   epochOf,
@@ -25,7 +25,7 @@ import {
   pausedMove,
   startFleet,
   startProxy,
-} from './migrate-fleet.js';
+} from './migrate-fleet.ts';
 
 test('without redis-server, the demonstration says how to install it', async () => {
   vi.stubEnv('PATH', newFolder('empty-'));

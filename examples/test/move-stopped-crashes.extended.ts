@@ -3,8 +3,8 @@ import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
-import { KEYS, startFleet, startServer } from './migrate-fleet.js';
-import { compile, declareIntact, STOPPED, stateFileOf } from './migrate-project.js';
+import { KEYS, startFleet, startServer } from './migrate-fleet.ts';
+import { compile, declareIntact, STOPPED, stateFileOf } from './migrate-project.ts';
 
 type Setup = Awaited<ReturnType<typeof copied>>;
 /** A missed writer's changes, each as a Redis command without its key. */

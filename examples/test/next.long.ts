@@ -7,7 +7,7 @@ import { startTestEtcd } from '@dsys/kv/etcd-server';
 import { describeWith, newFolder, POSIX } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { installKv, writeGuideFiles } from './guide-project.js';
+import { installKv, writeGuideFiles } from './guide-project.ts';
 
 const PACKAGES = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
 /** Without `agentUpgrade: false`, Next.js looks up security advisories on the internet. */

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { CURL, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { installBundle, writeGuideFiles } from './guide-project.js';
-import { type Call, callsIn, callsOf, Shell } from './page.js';
+import { installBundle, writeGuideFiles } from './guide-project.ts';
+import { type Call, callsIn, callsOf, Shell } from './page.ts';
 
 const GUIDE = new URL('../../apps/docs/guide/', import.meta.url);
 const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('order-service: three releases and a rollback under load fail no call', { timeout: 300_000 }, async () => {
   expect(await run('services/order-service/main.ts')).toEqual([

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { analytics, emptySketches, mergeInto } from '../services/page-views/analytics.js';
-import { PAGES, SUBSCRIBERS, Traffic } from '../services/page-views/traffic.js';
-import { run } from './example.js';
+import { analytics, emptySketches, mergeInto } from '../services/page-views/analytics.ts';
+import { PAGES, SUBSCRIBERS, Traffic } from '../services/page-views/traffic.ts';
+import { run } from './example.ts';
 
 /** The figures of one process that sees all views. */
 function undistributed(): string[] {

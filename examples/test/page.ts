@@ -5,7 +5,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
-import { freePorts } from '../advanced/http-kv/free-ports.js';
+import { freePorts } from '../advanced/http-kv/free-ports.ts';
 
 export interface Call {
   readonly line: string;

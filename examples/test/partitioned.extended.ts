@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('shopping-cart: additions and removals on both sides of a partition are preserved', async () => {
   expect(await run('key-value/shopping-cart.ts')).toEqual([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test.each([['memory'], ['TCP', '--tcp']])(
   'ping-counter over %s: no number is issued twice when the leader stops',

@@ -1,6 +1,6 @@
 import { REDIS, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 const STEPS = ['s4 added', 's2 killed', 's2 restarted', 's3 paused', 's3 resumed', 's1 removed'];
 

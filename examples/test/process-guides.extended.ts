@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { cluster } from '@dsys/chaos';
 import { newFolder } from '@dsys/machine-kit';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { installKv, writeGuideFiles } from './guide-project.js';
+import { installKv, writeGuideFiles } from './guide-project.ts';
 
 const TIMEOUT_MS = 240_000;
 const project = realpathSync(newFolder('process-guides-'));

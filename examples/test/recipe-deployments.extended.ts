@@ -7,10 +7,10 @@ import { HyperLogLog } from '@dsys/hll';
 import { describeWith, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { openCache } from '../hash-ring/shard-a-cache/cache.js';
-import { startRedis } from '../servers/server-process.js';
-import { deduplicate } from '../sketches/shared-sketches/deduplicate.js';
-import { shareSketch } from '../sketches/shared-sketches/shared-sketch.js';
+import { openCache } from '../hash-ring/shard-a-cache/cache.ts';
+import { startRedis } from '../servers/server-process.ts';
+import { deduplicate } from '../sketches/shared-sketches/deduplicate.ts';
+import { shareSketch } from '../sketches/shared-sketches/shared-sketch.ts';
 
 async function start(id = 'a') {
   const server = await startRedis();

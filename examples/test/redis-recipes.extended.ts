@@ -4,9 +4,9 @@ import type { Pool } from '@dsys/hashring/pool';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openCache } from '../hash-ring/shard-a-cache/cache.js';
-import { openRedisPool } from '../hash-ring/shard-a-cache/node-redis.js';
-import { startRedis } from '../servers/server-process.js';
+import { openCache } from '../hash-ring/shard-a-cache/cache.ts';
+import { openRedisPool } from '../hash-ring/shard-a-cache/node-redis.ts';
+import { startRedis } from '../servers/server-process.ts';
 
 type Node = { id: string; url: string };
 type RedisPool = Pool<Node, { get(key: string): Promise<string | null>; set(key: string, value: string): unknown }>;

@@ -3,8 +3,8 @@ import { cluster } from '@dsys/chaos';
 import { openKv } from '@dsys/kv';
 import { ETCD, pathOf, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { loadRoom } from '../hash-ring/rooms/room.js';
-import { run } from './example.js';
+import { loadRoom } from '../hash-ring/rooms/room.ts';
+import { run } from './example.ts';
 
 const OUTPUT = [
   'three instances started: all 32 rooms answer',

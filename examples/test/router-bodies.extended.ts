@@ -10,8 +10,8 @@ import { ManualClock } from '@dsys/core/driver';
 import { newFolder } from '@dsys/machine-kit';
 import { FormData } from 'undici';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openRouter } from '../hash-ring/load-balancer/router.js';
-import { describeEachScheme, PLAIN } from './http-backends.js';
+import { openRouter } from '../hash-ring/load-balancer/router.ts';
+import { describeEachScheme, PLAIN } from './http-backends.ts';
 
 const KEY = 'session-42';
 const EVENTUALLY = { timeout: 20_000 };

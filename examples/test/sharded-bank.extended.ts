@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('sharded-bank: transfers keep the total when a whole shard crashes', { timeout: 300_000 }, async () => {
   expect(await run('services/sharded-bank/main.ts')).toEqual([

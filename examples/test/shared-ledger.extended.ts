@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { run } from './example.js';
+import { run } from './example.ts';
 
 test('shared-ledger: four replicas tolerate the failure of one', async () => {
   expect(await run('services/shared-ledger/main.ts')).toEqual([

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { decode, encodeCommand } from '../advanced/sqlite/log-format.js';
-import { listMigrations } from '../advanced/sqlite/migrator.js';
-import { MIGRATE, SqliteMachine } from '../advanced/sqlite/state-machine.js';
+import { decode, encodeCommand } from '../advanced/sqlite/log-format.ts';
+import { listMigrations } from '../advanced/sqlite/migrator.ts';
+import { MIGRATE, SqliteMachine } from '../advanced/sqlite/state-machine.ts';
 
 const SCHEMA = `
   CREATE TABLE parents (id INTEGER PRIMARY KEY, a TEXT);

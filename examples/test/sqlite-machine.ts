@@ -4,10 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, readdirSync, statSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { DatabaseFile } from '../advanced/sqlite/database-file.js';
-import { decode } from '../advanced/sqlite/log-format.js';
-import { operations, schema } from '../advanced/sqlite/orders.js';
-import { SqliteMachine } from '../advanced/sqlite/state-machine.js';
+import { DatabaseFile } from '../advanced/sqlite/database-file.ts';
+import { decode } from '../advanced/sqlite/log-format.ts';
+import { operations, schema } from '../advanced/sqlite/orders.ts';
+import { SqliteMachine } from '../advanced/sqlite/state-machine.ts';
 
 function create() {
   const dir = mkdtempSync(join(process.argv[2]!, 'machine-'));

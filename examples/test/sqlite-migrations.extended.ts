@@ -5,7 +5,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { argv, freePortRange, NODES, scratch } from './sqlite-cluster.js';
+import { argv, freePortRange, NODES, scratch } from './sqlite-cluster.ts';
 
 /** The member `idle` gets no request until the end, so it prepares no statement for a query or a dry run. */
 const IDS = ['reader', 'idle', 'killed', 'emptied'];

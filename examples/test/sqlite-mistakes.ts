@@ -4,11 +4,11 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { replicate } from '@dsys/raft/service';
-import { createApi } from '../advanced/sqlite/http.js';
-import { decode } from '../advanced/sqlite/log-format.js';
-import { operations, schema } from '../advanced/sqlite/orders.js';
-import { SqliteMachine, Violation } from '../advanced/sqlite/state-machine.js';
-import { Store } from '../advanced/sqlite/store.js';
+import { createApi } from '../advanced/sqlite/http.ts';
+import { decode } from '../advanced/sqlite/log-format.ts';
+import { operations, schema } from '../advanced/sqlite/orders.ts';
+import { SqliteMachine, Violation } from '../advanced/sqlite/state-machine.ts';
+import { Store } from '../advanced/sqlite/store.ts';
 
 const newDir = () => mkdtempSync(join(process.argv[2]!, 'mistake-'));
 const run = (sql, statements: string[]) => statements.map((text) => sql(text));

@@ -1,5 +1,5 @@
 /** A member of the SQLite example with further migrations, up to the number in `RELEASE`. */
-import { migrations, operations, queries } from '../advanced/sqlite/orders.js';
+import { migrations, operations, queries } from '../advanced/sqlite/orders.ts';
 
 const SCRIPTS = [
   `CREATE TABLE audit (id TEXT PRIMARY KEY, product TEXT NOT NULL) STRICT;
@@ -33,4 +33,4 @@ queries.ordersAfter = (sql) =>
     ['sqlite_schema', '_migrations', 'products', 'orders', 'audit'].map((name) => [name, sql(`SELECT * FROM ${name}`)]),
   );
 
-await import('../advanced/sqlite/node.js');
+await import('../advanced/sqlite/node.ts');

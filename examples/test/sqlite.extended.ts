@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
-import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES, scratch } from './sqlite-cluster.js';
+import { argv, type Cluster, dsys, exec, freePortRange, IDS, launch, NODES, scratch } from './sqlite-cluster.ts';
 
 const MEGABYTES = Number(process.env['DSYS_SQLITE_MB'] ?? 8);
 const NOTE_BYTES = 8_000;

@@ -4,9 +4,9 @@ import { buffer } from 'node:stream/consumers';
 import { type StateMachine, withBufferedSnapshots } from '@dsys/core';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
-import { encode, Store as NumberStore } from '../advanced/http-kv/store.js';
-import { Store as ByteStore, encodeOperation } from '../advanced/lin-kv/store.js';
-import { Ledger } from '../services/shared-ledger/low-level/ledger.js';
+import { encode, Store as NumberStore } from '../advanced/http-kv/store.ts';
+import { Store as ByteStore, encodeOperation } from '../advanced/lin-kv/store.ts';
+import { Ledger } from '../services/shared-ledger/low-level/ledger.ts';
 
 const ROOT = new URL('../../', import.meta.url);
 const read = (file: string): string => readFileSync(new URL(file, ROOT), 'utf8');

@@ -9,10 +9,10 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { connect, defineService } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { sendConfirmations } from '../services/tickets/outbox.js';
-import { type Order, tickets } from '../services/tickets/tickets.js';
-import { ended, type Running, run, start } from './example.js';
-import { dsys } from './sqlite-cluster.js';
+import { sendConfirmations } from '../services/tickets/outbox.ts';
+import { type Order, tickets } from '../services/tickets/tickets.ts';
+import { ended, type Running, run, start } from './example.ts';
+import { dsys } from './sqlite-cluster.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const HOLDS = 1_000;

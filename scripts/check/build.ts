@@ -1,7 +1,7 @@
 /** Builds every package. It runs automatically before any check that reads `dist`. */
-import type { Check } from './check.js';
-import { program } from './program.js';
-import { type Member, readMembers, runtimeDependencies } from './workspace.js';
+import type { Check } from './check.ts';
+import { program } from './program.ts';
+import { type Member, readMembers, runtimeDependencies } from './workspace.ts';
 
 export const build: Check = {
   name: 'build',

@@ -10,16 +10,16 @@
  * usage error.
  */
 import { parseArgs } from 'node:util';
-import { api } from './api/api.js';
-import { build } from './build.js';
-import type { Check, Finding } from './check.js';
-import { conventions } from './conventions/conventions.js';
-import { docs } from './docs.js';
-import { packages } from './packages.js';
-import { inParallel } from './program.js';
-import { sizes } from './sizes.js';
-import { snippets } from './snippets/snippets.js';
-import { style } from './style.js';
+import { api } from './api/api.ts';
+import { build } from './build.ts';
+import type { Check, Finding } from './check.ts';
+import { conventions } from './conventions/conventions.ts';
+import { docs } from './docs.ts';
+import { packages } from './packages.ts';
+import { inParallel } from './program.ts';
+import { sizes } from './sizes.ts';
+import { snippets } from './snippets/snippets.ts';
+import { style } from './style.ts';
 
 /** Fast checks come first, so that simple mistakes are reported within seconds. */
 const CHECKS: readonly Check[] = [conventions, style, api, sizes, snippets, packages, docs];

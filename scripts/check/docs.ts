@@ -1,9 +1,9 @@
 /**
  * Checks that the site builds, its links resolve, every export is documented, and its components pass type checking.
  */
-import type { Check } from './check.js';
-import { program } from './program.js';
-import { readMembers } from './workspace.js';
+import type { Check } from './check.ts';
+import { program } from './program.ts';
+import { readMembers } from './workspace.ts';
 
 export const docs: Check = {
   name: 'docs',

@@ -4,13 +4,13 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isPage, withNpmInstall } from '../release/install-text.js';
-import { readSettings } from '../release/settings.js';
-import { apiReports, missingDeclarations } from './api/report.js';
-import { buildPackages } from './build.js';
-import { program, ROOT } from './program.js';
-import { SHERIF } from './style.js';
-import { listFiles, readMembers } from './workspace.js';
+import { isPage, withNpmInstall } from '../release/install-text.ts';
+import { readSettings } from '../release/settings.ts';
+import { apiReports, missingDeclarations } from './api/report.ts';
+import { buildPackages } from './build.ts';
+import { program, ROOT } from './program.ts';
+import { SHERIF } from './style.ts';
+import { listFiles, readMembers } from './workspace.ts';
 
 async function main(): Promise<void> {
   if (readSettings(ROOT).installFrom === 'npm') rewriteInstallText();

@@ -1,6 +1,6 @@
 /** `npm run check`: see `command.ts`. */
-import { check } from './command.js';
-import { ROOT } from './program.js';
+import { check } from './command.ts';
+import { ROOT } from './program.ts';
 
 check(process.argv.slice(2), { root: ROOT, log: console.log, error: console.error }).then(
   (status) => {

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
-import { pack } from '../pack.js';
-import type { Check, Finding } from './check.js';
-import { inParallel, program } from './program.js';
-import { type Manifest, type Member, published, readMembers } from './workspace.js';
+import { pack } from '../pack.ts';
+import type { Check, Finding } from './check.ts';
+import { inParallel, program } from './program.ts';
+import { type Manifest, type Member, published, readMembers } from './workspace.ts';
 
 export const packages: Check = {
   name: 'packages',

@@ -4,9 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Check, Finding } from './check.js';
-import { program } from './program.js';
-import { published, readMembers } from './workspace.js';
+import type { Check, Finding } from './check.ts';
+import { program } from './program.ts';
+import { published, readMembers } from './workspace.ts';
 
 const TABLE = '.size-limit.js';
 

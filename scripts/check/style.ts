@@ -1,7 +1,7 @@
 /** Checks formatting and lint rules (biome), manifest consistency (sherif), and unused code and dependencies (knip). */
 import { relative } from 'node:path';
-import type { Check, Finding } from './check.js';
-import { program } from './program.js';
+import type { Check, Finding } from './check.ts';
+import { program } from './program.ts';
 
 export const style: Check = {
   name: 'style',

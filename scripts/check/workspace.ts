@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { spawnSync } from '../spawn.mjs';
-import { SCOPE } from './dependencies.js';
+import { SCOPE } from './dependencies.ts';
 
 /** The `package.json` fields that the scripts read. */
 export interface Manifest {

@@ -1,5 +1,5 @@
 /** The files of a new package. They build and pass all tests and checks without changes. */
-import { INSTALL_COMMANDS } from '../release/install-text.js';
+import { INSTALL_COMMANDS } from '../release/install-text.ts';
 
 /** Returns the contents of each file, keyed by its path relative to the package. */
 export function packageFiles(name: string, description: string): Record<string, string> {
@@ -12,8 +12,8 @@ export function packageFiles(name: string, description: string): Record<string, 
       compilerOptions: { noEmit: false, emitDeclarationOnly: true, rootDir: 'src', outDir: 'dist' },
       include: ['src', '../../ambient'],
     }),
-    'tsup.config.ts': "import { library } from '../../tsup.base.js';\n\nexport default library();\n",
-    'vitest.config.ts': "export { default } from '../../vitest.config.js';\n",
+    'tsup.config.ts': "import { library } from '../../tsup.base.ts';\n\nexport default library();\n",
+    'vitest.config.ts': "export { default } from '../../vitest.config.ts';\n",
     'src/index.ts': `/**\n * ${description}\n *\n * @module\n */\nexport { firstIdea } from './first-idea.js';\n`,
     'src/first-idea.ts': PLACEHOLDER_SOURCE,
     'test/first-idea.test.ts': FIRST_TEST,

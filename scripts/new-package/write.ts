@@ -1,9 +1,9 @@
 /** Creates a package and registers it in every file that lists packages. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { isPage, withNpmInstall } from '../release/install-text.js';
-import { readSettings } from '../release/settings.js';
-import { packageFiles } from './template.js';
+import { isPage, withNpmInstall } from '../release/install-text.ts';
+import { readSettings } from '../release/settings.ts';
+import { packageFiles } from './template.ts';
 
 /**
  * Returns the changed paths, relative to `root`. Throws `RangeError` before writing anything if the name is invalid.

@@ -1,8 +1,8 @@
 /** Checks that the checkout is fit to publish, because a published version cannot be changed. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { output } from '../check/program.js';
-import { readSettings, SET_REPOSITORY } from './settings.js';
+import { output } from '../check/program.ts';
+import { readSettings, SET_REPOSITORY } from './settings.ts';
 
 /** Returns the repository's `OWNER/NAME`. `running` is the repository whose workflow runs this script, if any. */
 export function requireRepository(root: string, running: string | undefined): string {

@@ -1,5 +1,5 @@
 /** The install instructions before and after the first release, and the conversion of a page from one to the other. */
-import type { Settings } from './settings.js';
+import type { Settings } from './settings.ts';
 
 /** The documented commands, without their package names. */
 export const INSTALL_COMMANDS: Readonly<Record<Settings['installFrom'], string>> = {

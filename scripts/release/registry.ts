@@ -2,8 +2,8 @@
  * The requests of a release. All go through the `npm` command, so that its configuration, its two-factor prompts and its
  * support for trusted publishing apply.
  */
-import { SCOPE } from '../check/dependencies.js';
-import { output, program, ROOT } from '../check/program.js';
+import { SCOPE } from '../check/dependencies.ts';
+import { output, program, ROOT } from '../check/program.ts';
 import { spawnSync } from '../spawn.mjs';
 
 const ORGANIZATION = SCOPE.slice(1, -1);

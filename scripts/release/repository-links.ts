@@ -1,7 +1,7 @@
 /** Links a packed package to the site and the repository, because its tarball lacks the files that its README names. */
 import { posix } from 'node:path';
-import type { PackageFiles } from '../pack.js';
-import { CHANGELOG_PAGE, demoPageOf, fixedPageOf, pageUrl } from './site-pages.js';
+import type { PackageFiles } from '../pack.ts';
+import { CHANGELOG_PAGE, demoPageOf, fixedPageOf, pageUrl } from './site-pages.ts';
 
 /** Matches code, which stays unchanged, or the text and the target of a relative link. */
 const CODE_OR_LINK = /^```[\s\S]*?^```|`[^`\n]*`|\[((?:`[^`\n]*`|[^[\]`])*)\]\((?![a-z]+:|#)([^)\s]+)\)/gm;

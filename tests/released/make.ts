@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type BuildOptions, build } from 'esbuild';
-import { extract, extractExamples } from '../../scripts/check/snippets/extract.js';
-import { archiveData, writeArchive, writeCompressed } from './test/archive.js';
-import { listNames } from './test/documented-names.js';
+import { extract, extractExamples } from '../../scripts/check/snippets/extract.ts';
+import { archiveData, writeArchive, writeCompressed } from './test/archive.ts';
+import { listNames } from './test/documented-names.ts';
 import {
   BUNDLE_FILE,
   dataFolderOf,
@@ -23,7 +23,7 @@ import {
   NAMES_FILE,
   PROGRAMS_FILE,
   UNPACKED,
-} from './test/releases.js';
+} from './test/releases.ts';
 
 const PARTS = { data: writeData, bundle: writeBundle, programs: writePrograms, names: writeNames };
 

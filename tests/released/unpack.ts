@@ -3,6 +3,6 @@
  *
  *     npx tsx tests/released/unpack.ts
  */
-import { unpackPrograms } from './test/archive.js';
+import { unpackPrograms } from './test/archive.ts';
 
 console.log(`The frozen programs are in ${unpackPrograms()}`);

@@ -4,7 +4,7 @@ import { Ring } from '@dsys/hashring';
 import { HyperLogLog } from '@dsys/hll';
 import { connect, defineService, replicate } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
-import { pageViews } from './page-views.js';
+import { pageViews } from './page-views.ts';
 
 const shop = defineService({
   state: new Map<string, number>(),

@@ -1,6 +1,6 @@
 /** A member of `page-views.ts` in a child process. Its argument has the options as JSON, and it answers every message. */
 import { replicate } from '@dsys/raft/service';
-import { bytesOf, pageViews } from './page-views.js';
+import { bytesOf, pageViews } from './page-views.ts';
 
 const { id, dir, members } = JSON.parse(process.argv[2]!) as {
   id: string;

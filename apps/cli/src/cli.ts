@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 import { fstatSync } from 'node:fs';
 import { constants } from 'node:os';
-import { main } from './main.js';
-import { EXIT } from './shared/exit.js';
-import type { Io } from './shared/io.js';
+import { main } from './main.ts';
+import { EXIT } from './shared/exit.ts';
+import type { Io } from './shared/io.ts';
 
 /** Runs `main` with this process's streams and signals, and sets the exit code. */
 async function run(): Promise<void> {

@@ -3,6 +3,6 @@
  * tests and for programs that include the commands. In a shell, call `dsys`.
  */
 
-export { main } from './main.js';
-export { EXIT } from './shared/exit.js';
-export type { Io, OutputStream } from './shared/io.js';
+export { main } from './main.ts';
+export { EXIT } from './shared/exit.ts';
+export type { Io, OutputStream } from './shared/io.ts';

@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs';
 import { maskAddressesIn } from '@dsys/codec';
 import type { BadOption } from '@dsys/hashring';
 import { Command, CommanderError } from 'commander';
-import { families } from './commands/families.js';
-import type { Outcome } from './shared/command.js';
-import { Context } from './shared/context.js';
-import { CommandError, EXIT, Stopped } from './shared/exit.js';
-import type { Io } from './shared/io.js';
+import { families } from './commands/families.ts';
+import type { Outcome } from './shared/command.ts';
+import { Context } from './shared/context.ts';
+import { CommandError, EXIT, Stopped } from './shared/exit.ts';
+import type { Io } from './shared/io.ts';
 
 /**
  * Runs `dsys` with these arguments (without `node` and the script) and returns the exit code. It uses only `io` and the

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { jsonReply, listenerFor } from '@dsys/core/operator';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const token = '0123456789abcdef';
 const healthy = { live: true, ready: true, reasons: [], warnings: [] };

@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { saveFile } from '../src/shared/backup-file.js';
+import { saveFile } from '../src/shared/backup-file.ts';
 
 /** `vi.mock` would miss the modules that other test files have already loaded. */
 function failOnce(name: 'link' | 'rename', code: string): void {

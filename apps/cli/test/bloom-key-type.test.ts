@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { BloomFilter } from '@dsys/bloom';
 import { describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
 const linesOf = (keys: readonly unknown[]): string => keys.map((key) => `${key}\n`).join('');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const check = (stdin: string, ...flags: string[]) =>
   dsys(['check', '--model', 'cas-register', ...flags, '-'], { stdin });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const check = (stdin: string, ...flags: string[]) =>
   dsys(['check', '--model', 'list-append', ...flags, '-'], { stdin });

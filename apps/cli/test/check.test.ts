@@ -3,7 +3,7 @@ import { Writable } from 'node:stream';
 import { LinearizabilitySearch } from '@dsys/check';
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { describe, expect, test, vi } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 const event = (process: number, type: string, f: string, value?: unknown, key?: string): object => ({
   process,

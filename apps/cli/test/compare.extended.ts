@@ -1,7 +1,7 @@
 import { Maglev, Rendezvous, Ring } from '@dsys/hashring';
 import { compare, libmemcachedWeighted, twemproxy } from '@dsys/hashring/compat';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const servers = ['10.0.0.1:11211', '10.0.0.2:11211', '10.0.0.3:21211'];
 const nodes = servers.join(',');

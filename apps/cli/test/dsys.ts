@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { newFolder } from '@dsys/machine-kit';
-import { type Io, main } from '../src/index.js';
+import { type Io, main } from '../src/index.ts';
 
 export interface Given {
   /** The contents of stdin. If omitted, stdin is not a pipe. */

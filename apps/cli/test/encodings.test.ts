@@ -2,8 +2,8 @@
 import { gzipSync } from 'node:zlib';
 import { SigningKey } from '@dsys/pbft/keys';
 import { expect, test } from 'vitest';
-import { readPemFiles } from '../src/shared/pem-files.js';
-import { dsys, file } from './dsys.js';
+import { readPemFiles } from '../src/shared/pem-files.ts';
+import { dsys, file } from './dsys.ts';
 
 const ENCODINGS = Object.entries({
   'UTF-8 with a mark': (text: string) => Buffer.from(`\ufeff${text}`),

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { HyperLogLog } from '@dsys/hll';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
 import { expect, test } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 const keys = Array.from({ length: 1000 }, (_, i) => `key:${i}`);
 const sketchOf = (precision: number): Uint8Array => {

@@ -15,7 +15,7 @@ import { twemproxy } from '@dsys/hashring/compat';
 import { HyperLogLog, UltraLogLog } from '@dsys/hll';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const vector = (name: string): string => fileURLToPath(new URL(`vectors/${name}`, import.meta.url));
 const DUCKDB = vector('../../../../packages/bloom/test/vectors/parquet/duckdb-bloom.parquet');

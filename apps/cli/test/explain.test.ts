@@ -1,6 +1,6 @@
 import { Ring } from '@dsys/hashring';
 import { expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 test('a key, its position, point, owner and successors', async () => {
   const { code, out, err } = await dsys('ring explain user:42 user:43 --nodes cache-a,cache-b,cache-c');

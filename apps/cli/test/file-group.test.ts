@@ -3,7 +3,7 @@ import { chmodSync, chownSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { describeWith, type Program } from '@dsys/machine-kit';
 import { afterEach, expect, test, vi } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

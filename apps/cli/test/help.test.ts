@@ -1,7 +1,7 @@
 /** Keeps `help.txt` equal to the help of all commands. The site's reference is generated from that file. */
 import { expect, test } from 'vitest';
-import { families } from '../src/commands/families.js';
-import { dsys } from './dsys.js';
+import { families } from '../src/commands/families.ts';
+import { dsys } from './dsys.ts';
 
 // Compiling the families and their packages must not count toward the test's timeout.
 await Promise.all(families.map(({ load }) => load()));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 async function read(list: string): Promise<{ nodes: string[]; err: string }> {
   const { code, out, err } = await dsys('ring nodes --json --nodes -', { stdin: list });

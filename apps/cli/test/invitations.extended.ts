@@ -3,7 +3,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const folder = newFolder('dsys-invitations-');
 const token = 'a-token-for-the-admin-api-of-this-test';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { invitedText } from '../src/commands/log/invited-text.js';
+import { invitedText } from '../src/commands/log/invited-text.ts';
 
 const found = [{ url: 'http://localhost:9101', status: { id: 'n1', role: 'leader', service: {} } }];
 

@@ -1,6 +1,6 @@
 import { BloomFilter } from '@dsys/bloom';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const KEY = 'größe\u009b31m\x7f\u202e\u{e0001}';
 

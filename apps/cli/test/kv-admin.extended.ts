@@ -3,7 +3,7 @@ import { openKv } from '@dsys/kv';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const folder = newFolder('dsys-kv-admin-');
 let paths = 0;

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectKv } from '@dsys/kv/etcd-client';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { newAddress, pemFlags, serve } from './kv-processes.js';
+import { newAddress, pemFlags, serve } from './kv-processes.ts';
 
 const LIFETIME_SECONDS = 120;
 const RENEWAL_INTERVAL_MS = 42_000;

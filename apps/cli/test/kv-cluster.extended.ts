@@ -6,8 +6,8 @@ import { serveEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
-import { running } from './running.js';
+import { dsys } from './dsys.ts';
+import { running } from './running.ts';
 
 const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 100_000 });
 

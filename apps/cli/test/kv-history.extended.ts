@@ -3,8 +3,8 @@ import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { dsys, file } from './dsys.js';
-import { folder, newAddress, startDsys } from './kv-processes.js';
+import { dsys, file } from './dsys.ts';
+import { folder, newAddress, startDsys } from './kv-processes.ts';
 
 /** A killed member leaves the socket of its lock behind, which cannot be copied. */
 const isFile = (path: string) => !path.endsWith('.socket');

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Authority, describeWith, ETCD, ETCDCTL, OPENSSL, pathOf } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { dsys, file } from './dsys.js';
-import { ADMIN_TOKEN, folder, launch, newAddress, pemFlags, serve, start } from './kv-processes.js';
+import { dsys, file } from './dsys.ts';
+import { ADMIN_TOKEN, folder, launch, newAddress, pemFlags, serve, start } from './kv-processes.ts';
 
 const eventually = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 300_000, interval: 100 });
 

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { onTestFinished } from 'vitest';
-import { file } from './dsys.js';
+import { file } from './dsys.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const bundles = new Bundles(root, ['src/cli.ts']);

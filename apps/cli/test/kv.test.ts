@@ -9,9 +9,9 @@ import { startTestEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort, portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { mayDial } from '../src/commands/kv/member-statuses.js';
-import { dsys, file, type Given } from './dsys.js';
-import { running } from './running.js';
+import { mayDial } from '../src/commands/kv/member-statuses.ts';
+import { dsys, file, type Given } from './dsys.ts';
+import { running } from './running.ts';
 
 const folder = newFolder('dsys-kv-');
 let paths = 0;

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { TopK } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const lines = Array.from({ length: 150_000 }, (_, i) => `"ü\t${(i * i) % 40_009}"${'語'.repeat(i % 17)}`);
 const text = lines.join('\n');

@@ -2,8 +2,8 @@ import { Readable } from 'node:stream';
 import { xxh64 } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LineHasher } from '../src/shared/line-hasher.js';
-import { LineReader } from '../src/shared/lines.js';
+import { LineHasher } from '../src/shared/line-hasher.ts';
+import { LineReader } from '../src/shared/lines.ts';
 
 /** Returns the hashes that a sketch would receive. */
 async function hashesOf(chunks: readonly Uint8Array[], modules = { LineReader, LineHasher }): Promise<bigint[]> {
@@ -52,7 +52,7 @@ test('the hashes of the most lines that the fast path takes fit into its memory'
 test('without WebAssembly, lines have the same hashes', { tags: 'extended' }, async () => {
   const expected = EVERY_LENGTH.map((line) => xxh64(line));
   vi.resetModules();
-  const modules = { ...(await import('../src/shared/lines.js')), ...(await import('../src/shared/line-hasher.js')) };
+  const modules = { ...(await import('../src/shared/lines.ts')), ...(await import('../src/shared/line-hasher.ts')) };
   vi.stubGlobal('WebAssembly', undefined);
   onTestFinished(() => void vi.unstubAllGlobals());
 

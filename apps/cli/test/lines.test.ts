@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LineReader } from '../src/shared/lines.js';
+import { LineReader } from '../src/shared/lines.ts';
 
 /** All lines, copied batch by batch as a caller that keeps them has to. */
 async function linesOf(chunks: readonly Uint8Array[], reader = new LineReader('keys.txt')): Promise<string[]> {

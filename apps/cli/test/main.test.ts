@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Readable, Writable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { families } from '../src/commands/families.js';
-import { dsys } from './dsys.js';
+import { families } from '../src/commands/families.ts';
+import { dsys } from './dsys.ts';
 
 const commands = ['plan', 'explain', 'compare', 'ownership', 'nodes', 'dialects'];
 

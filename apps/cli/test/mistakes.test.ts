@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { HyperLogLog } from '@dsys/hll';
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 testWith([POSIX], 'output never overwrites an input file of keys, histories or runs', async () => {
   const event = (type: string): string =>

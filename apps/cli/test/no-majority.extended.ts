@@ -7,7 +7,7 @@ import { serveEtcd } from '@dsys/kv/etcd-server';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const TOKEN = 'a-token-that-only-operators-know';
 const POLL = { timeout: 60_000, interval: 200 };

@@ -2,7 +2,7 @@ import { Ring } from '@dsys/hashring';
 import { twemproxy } from '@dsys/hashring/compat';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 /** Id, weight and zone of each node, as the command has read them. */
 async function nodesOf(list: string): Promise<string[]> {

@@ -1,7 +1,7 @@
 import { Ring } from '@dsys/hashring';
 import { libmemcachedWeighted } from '@dsys/hashring/compat';
 import { expect, test } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 /** Id, weight and zone of each node, as the command has read them. */
 async function nodesOf(list: string, more = ''): Promise<string[]> {

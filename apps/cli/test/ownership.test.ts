@@ -1,6 +1,6 @@
 import { JumpBack, Maglev, Rendezvous, Ring } from '@dsys/hashring';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const SERVERS = '10.0.0.1:11211 1 z1\n10.0.0.2:11211 1 z2\n10.0.0.3:11211 2 z3\n10.0.0.4:11211 1 z1\n';
 const keys = Array.from({ length: 5_000 }, (_, i) => `user:${i}`);

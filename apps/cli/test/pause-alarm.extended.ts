@@ -5,7 +5,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const folder = newFolder('dsys-pause-alarm-');

@@ -11,8 +11,8 @@ import { memoryNetwork, type Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
-import { until, words } from './raft-nodes.js';
+import { dsys } from './dsys.ts';
+import { until, words } from './raft-nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-paxos-nodes-'));
 const closing: (() => Promise<void>)[] = [];

@@ -9,8 +9,8 @@ import { operatorListener } from '@dsys/paxos/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
-import { Nodes, until } from './raft-nodes.js';
+import { dsys } from './dsys.ts';
+import { Nodes, until } from './raft-nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-paxos-'));
 const network = memoryNetwork();

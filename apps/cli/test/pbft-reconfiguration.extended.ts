@@ -8,7 +8,7 @@ import { operatorListener } from '@dsys/pbft/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const seedOf = (n: number) => `${n}`.padStart(64, '0');
 const publicKeyOf = (n: number) => `${SigningKey.from(seedOf(n)).publicKey}`;

@@ -7,7 +7,7 @@ import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { connect } from '@dsys/pbft/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const RECORDS = Number(process.env['DSYS_RECORDS'] ?? 2_000);
 /** Each call takes a slot. At full size, `DSYS_SLOTS=1000` makes the view change cover almost a checkpoint interval. */

@@ -9,7 +9,7 @@ import { operatorListener } from '@dsys/pbft/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 let count = 0;
 /** A folder that is thrown away. */

@@ -1,7 +1,7 @@
 import { diff, Maglev, MigrationPlan, type PlanJson, Ring } from '@dsys/hashring';
 import { libmemcachedWeighted } from '@dsys/hashring/compat';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const keys = Array.from({ length: 3_000 }, (_, i) => `user:${i}`);
 const asLines = keys.join('\n');

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 /** A clock that advances on every read. */
 const jumping = (stepMs: number): (() => number) => {

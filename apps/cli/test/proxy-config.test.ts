@@ -2,7 +2,7 @@
 import { Ring, type RingDialect, type RingNode } from '@dsys/hashring';
 import { haproxy, nginx, twemproxy } from '@dsys/hashring/compat';
 import { describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `user:{${i * 7919}}:(${i}):cart`);
 

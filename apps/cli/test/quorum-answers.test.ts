@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Readable } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
-import { dsys, type Given } from './dsys.js';
+import { dsys, type Given } from './dsys.ts';
 
 const membersOf = (ids: string) => ids.split(' ').map((id) => ({ id, address: `${id}:7000` }));
 

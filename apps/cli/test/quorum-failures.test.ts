@@ -7,7 +7,7 @@ import { operatorListener } from '@dsys/quorum/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const running = new Map<string, { node: QuorumNode; server: Server; url: string }>();
 let clock: ManualClock;

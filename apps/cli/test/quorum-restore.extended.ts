@@ -4,7 +4,7 @@ import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { openQuorum } from '@dsys/quorum/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const newAddresses = async (): Promise<Record<string, string>> =>

@@ -1,6 +1,6 @@
 /** How the quorum commands tell separate stores apart. */
 import { expect, test } from 'vitest';
-import { splitOf } from '../src/commands/quorum/store.js';
+import { splitOf } from '../src/commands/quorum/store.ts';
 
 const node = (
   id: string,

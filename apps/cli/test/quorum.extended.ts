@@ -9,7 +9,7 @@ import { operatorListener } from '@dsys/quorum/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 // Test files share their modules, and a command that an earlier file has loaded would not see the mock.
 vi.hoisted(() => vi.resetModules());

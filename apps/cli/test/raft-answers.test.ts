@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { openBackup } from '@dsys/raft';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
-import { Nodes, until } from './raft-nodes.js';
+import { dsys } from './dsys.ts';
+import { Nodes, until } from './raft-nodes.ts';
 
 const nodes = new Nodes();
 const servers: Server[] = [];

@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { dsys, type Given } from './dsys.js';
-import { Nodes, until } from './raft-nodes.js';
+import { dsys, type Given } from './dsys.ts';
+import { Nodes, until } from './raft-nodes.ts';
 
 const nodes = new Nodes();
 afterAll(() => nodes.close());

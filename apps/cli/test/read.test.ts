@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { BloomFilter } from '@dsys/bloom';
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const KEYS = 'user:1\r\nuser:2\r\nuser:3\r\nuser:1\r\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');

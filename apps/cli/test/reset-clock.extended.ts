@@ -3,7 +3,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 const folder = newFolder('dsys-reset-clock-');

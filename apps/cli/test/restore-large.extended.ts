@@ -7,7 +7,7 @@ import { QuorumNode } from '@dsys/quorum/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const SEGMENT_BYTES = 40 << 20;
 const VALUE = new Uint8Array(4_300_000).fill(7);

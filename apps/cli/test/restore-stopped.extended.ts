@@ -13,7 +13,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -4,9 +4,9 @@ import { join, win32 } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { readLog } from '@dsys/wal/file';
 import { expect, test } from 'vitest';
-import { refuseFull, writeNodeDisk } from '../src/commands/log/new-folder.js';
-import { isWithin } from '../src/commands/log/recover.js';
-import { dsys } from './dsys.js';
+import { refuseFull, writeNodeDisk } from '../src/commands/log/new-folder.ts';
+import { isWithin } from '../src/commands/log/recover.ts';
+import { dsys } from './dsys.ts';
 
 test('the root of a new volume is accepted', async () => {
   const folder = newFolder('dsys-volume-');

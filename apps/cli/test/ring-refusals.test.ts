@@ -1,7 +1,7 @@
 /** Lists that `@dsys/hashring` refuses: each error names a remedy that works on the command line. */
 import { Ring } from '@dsys/hashring';
 import { expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const COMMANDS = ['ownership', 'explain key', 'plan --add new', 'compare --a dsys --b dsys'];
 const SMALL_WEIGHTS = Array.from({ length: 20 }, (_, i) => ({ id: `n${i}`, weight: 0.01 }));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 const event = (at: number, node: string, type: string, more: object = {}): object => ({
   at,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { onTestFinished } from 'vitest';
-import type { dsys, Given } from './dsys.js';
+import type { dsys, Given } from './dsys.ts';
 
 /** Starts a command that runs until it is interrupted. */
 export function running(start: (given: Given) => ReturnType<typeof dsys>) {

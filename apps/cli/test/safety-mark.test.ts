@@ -3,9 +3,9 @@ import { newFolder } from '@dsys/machine-kit';
 import { openLog } from '@dsys/wal/file';
 import { expect, test } from 'vitest';
 // The command loads its families lazily, which would count toward the first test's timeout.
-import '../src/commands/paxos/paxos.js';
-import '../src/commands/raft/raft.js';
-import { dsys } from './dsys.js';
+import '../src/commands/paxos/paxos.ts';
+import '../src/commands/raft/raft.ts';
+import { dsys } from './dsys.ts';
 
 test.each(['raft', 'paxos'])('dsys %s inspect reports the mark until clear-mark is confirmed', async (family) => {
   const folder = newFolder('dsys-mark-');

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { linesOf, secretsIn } from '../src/shared/secret-file.js';
+import { linesOf, secretsIn } from '../src/shared/secret-file.ts';
 
 function fileWith(contents: string | Uint8Array): string {
   const dir = mkdtempSync(join(tmpdir(), 'dsys-secret-'));

@@ -9,7 +9,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const PROGRAM = 'short-outage-member.ts';
 const bundles = new Bundles(import.meta.dirname, [PROGRAM]);

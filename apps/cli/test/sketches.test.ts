@@ -7,7 +7,7 @@ import { TopK } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
-import { dsys, file, missing } from './dsys.js';
+import { dsys, file, missing } from './dsys.ts';
 
 const folder = dirname(file('anything', ''));
 const at = (name: string): string => `${folder}/${name}`;

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { file } from './dsys.js';
+import { file } from './dsys.ts';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 const linesOf = (length: number, line: (i: number) => string) => Array.from({ length }, (_, i) => line(i)).join('\n');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Change } from '../src/commands/log/target.js';
-import { operands } from '../src/commands/quorum/store.js';
+import { Change } from '../src/commands/log/target.ts';
+import { operands } from '../src/commands/quorum/store.ts';
 
 test('a suggested command quotes the member IDs that a shell would interpret', () => {
   const voters = ['rack $1', 'n2'].map((id) => ({ id, incarnation: 1, address: '127.0.0.1:7000' }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dsys } from './dsys.js';
+import { dsys } from './dsys.ts';
 
 const read = (stdin: string) => dsys('ring nodes --json --nodes -', { stdin });
 

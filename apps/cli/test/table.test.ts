@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { count } from '../src/shared/table.js';
-import { dsys } from './dsys.js';
+import { count } from '../src/shared/table.ts';
+import { dsys } from './dsys.ts';
 
 test('numbers are grouped as in the locale en-US', async () => {
   const number = fc.oneof(fc.nat(20_000), fc.maxSafeInteger(), fc.double({ min: 0.5 }));

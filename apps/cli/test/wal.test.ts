@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, describe, expect, test } from 'vitest';
-import { dsys, file } from './dsys.js';
+import { dsys, file } from './dsys.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
 afterAll(() => rmSync(root, { recursive: true }));

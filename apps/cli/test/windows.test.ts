@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { syncFolder } from '../src/shared/file.js';
-import { file } from './dsys.js';
+import { syncFolder } from '../src/shared/file.ts';
+import { file } from './dsys.ts';
 
 test('on Windows, syncFolder does not open the directory', async () => {
   const missing = join(dirname(file('there', '')), 'not-there');

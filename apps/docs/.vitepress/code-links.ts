@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { MarkdownRenderer } from 'vitepress';
-import { type ExportUrls, importsIn } from '../build/imports.js';
-import { DOCS } from '../build/paths.js';
+import { type ExportUrls, importsIn } from '../build/imports.ts';
+import { DOCS } from '../build/paths.ts';
 
 const CODE_BLOCK = /(<div class="language-[jt]s\b.*?<code>)(.*?)(?=<\/code>)/gs;
 /** Matches a comment, a string, another tag or an entity, or else captures a word. */

@@ -4,26 +4,26 @@
  */
 import { slug } from 'github-slugger';
 import { defineConfig, type Plugin } from 'vitepress';
-import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';
-import { GENERATED_FOLDERS } from '../build/generated-folders.js';
-import { readText } from '../build/page-files.js';
-import { accessLog } from '../demos/hashring/data/access-log.js';
-import { codeLinks } from './code-links.js';
-import type { Tab } from './groups.js';
-import { startHighlighter } from './highlighting.js';
-import { hashesForSearch, trimPageHashes } from './lazy-metadata.js';
-import { devListingPages, writeListingPages } from './listing-pages.js';
-import { writeLlmsTxt } from './llms-txt.js';
-import { writeRedirects } from './redirects.js';
-import { repositoryLinks } from './repository-links.js';
-import { runnableBlocks } from './runnable-blocks.js';
-import { sandboxBundles } from './sandbox-bundles.js';
-import { noServerIndex, search, searchBox } from './search/config.js';
-import { sharedNavigation } from './shared-navigation.js';
-import { generatedSidebars, guidesUnder, handwrittenSidebars } from './sidebars.js';
-import { STATIC_PAGES, staticPages } from './static-pages.js';
-import { stackedTables } from './tables.js';
-import { guideWidgets } from './widgets.js';
+import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.ts';
+import { GENERATED_FOLDERS } from '../build/generated-folders.ts';
+import { readText } from '../build/page-files.ts';
+import { accessLog } from '../demos/hashring/data/access-log.ts';
+import { codeLinks } from './code-links.ts';
+import type { Tab } from './groups.ts';
+import { startHighlighter } from './highlighting.ts';
+import { hashesForSearch, trimPageHashes } from './lazy-metadata.ts';
+import { devListingPages, writeListingPages } from './listing-pages.ts';
+import { writeLlmsTxt } from './llms-txt.ts';
+import { writeRedirects } from './redirects.ts';
+import { repositoryLinks } from './repository-links.ts';
+import { runnableBlocks } from './runnable-blocks.ts';
+import { sandboxBundles } from './sandbox-bundles.ts';
+import { noServerIndex, search, searchBox } from './search/config.ts';
+import { sharedNavigation } from './shared-navigation.ts';
+import { generatedSidebars, guidesUnder, handwrittenSidebars } from './sidebars.ts';
+import { STATIC_PAGES, staticPages } from './static-pages.ts';
+import { stackedTables } from './tables.ts';
+import { guideWidgets } from './widgets.ts';
 
 /** Inline, since a link in the head would not know how deep its page lies. */
 const icon =

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { MarkdownOptions } from 'vitepress';
-import { DOCS } from '../build/paths.js';
+import { DOCS } from '../build/paths.ts';
 
 const COLOURS: MarkdownOptions = {
   theme: 'github-light',

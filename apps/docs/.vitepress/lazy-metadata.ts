@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin, SiteConfig } from 'vitepress';
-import { isGenerated } from '../build/generated-folders.js';
+import { isGenerated } from '../build/generated-folders.ts';
 
 /** Removes the hashes of generated pages from that script. `hashmap.json` still has them all. */
 export function trimPageHashes({ outDir, assetsDir }: SiteConfig): void {

@@ -5,8 +5,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { Plugin, SiteConfig } from 'vitepress';
-import type { Listing } from '../build/listings.js';
-import { DOCS } from '../build/paths.js';
+import type { Listing } from '../build/listings.ts';
+import { DOCS } from '../build/paths.ts';
 
 const readListings = (): Listing[] => JSON.parse(readFileSync(join(DOCS, 'reference/listings.json'), 'utf8'));
 

@@ -7,14 +7,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { SiteConfig } from 'vitepress';
-import { commandLinks } from '../build/command-pages.js';
-import { exampleGroups } from '../build/example-pages.js';
-import { withLinks } from '../build/manual.js';
-import { readText } from '../build/page-files.js';
-import { workspaceOf } from '../build/paths.js';
-import { inGroups } from './groups.js';
-import { guides } from './pages.js';
-import { resolveLink } from './repository-links.js';
+import { commandLinks } from '../build/command-pages.ts';
+import { exampleGroups } from '../build/example-pages.ts';
+import { withLinks } from '../build/manual.ts';
+import { readText } from '../build/page-files.ts';
+import { workspaceOf } from '../build/paths.ts';
+import { inGroups } from './groups.ts';
+import { guides } from './pages.ts';
+import { resolveLink } from './repository-links.ts';
 
 interface Entry {
   readonly title: string;

@@ -1,8 +1,8 @@
 /** Lists the guides, exercises and demos from their files. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DOCS } from '../build/paths.js';
-import type { GroupedPage } from './groups.js';
+import { DOCS } from '../build/paths.ts';
+import type { GroupedPage } from './groups.ts';
 
 /** Returns every page in `guide/`. */
 export function guides(): GroupedPage[] {

@@ -5,9 +5,9 @@
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { MarkdownRenderer } from 'vitepress';
-import { declarationOf } from '../build/declaration-links.js';
-import { DOCS_FOLDER, ROOT } from '../build/paths.js';
-import { listingPageOf, pageOf } from '../build/repository-files.js';
+import { declarationOf } from '../build/declaration-links.ts';
+import { DOCS_FOLDER, ROOT } from '../build/paths.ts';
+import { listingPageOf, pageOf } from '../build/repository-files.ts';
 
 /**
  * Resolves a link on `page`, a path in the site's folder. Returns the link to use, or the path of a repository file

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import type { MarkdownRenderer } from 'vitepress';
-import { runsInBrowser } from '../../../scripts/check/snippets/browser.js';
-import { extract, promises } from '../../../scripts/check/snippets/extract.js';
+import { runsInBrowser } from '../../../scripts/check/snippets/browser.ts';
+import { extract, promises } from '../../../scripts/check/snippets/extract.ts';
 
 /** The landing page, the guides and the packages' READMEs. */
 const MANUAL_PAGE = /^(?:index|guide\/.+|reference\/[^/]+\/index)\.md$/;

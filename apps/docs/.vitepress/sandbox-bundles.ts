@@ -10,8 +10,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BuildOptions, build, type Plugin as EsbuildPlugin } from 'esbuild';
 import type { Plugin } from 'vitepress';
-import { isBrowserEntry } from '../../../scripts/check/snippets/browser.js';
-import { DOCS, ROOT } from '../build/paths.js';
+import { isBrowserEntry } from '../../../scripts/check/snippets/browser.ts';
+import { DOCS, ROOT } from '../build/paths.ts';
 
 const ID = 'virtual:sandbox';
 

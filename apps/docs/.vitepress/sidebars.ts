@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { DefaultTheme } from 'vitepress';
-import { exampleGroups } from '../build/example-pages.js';
-import { DOCS } from '../build/paths.js';
-import { inGroups, isUnder, type Tab } from './groups.js';
-import { demos, exercises, guides, labPages } from './pages.js';
+import { exampleGroups } from '../build/example-pages.ts';
+import { DOCS } from '../build/paths.ts';
+import { inGroups, isUnder, type Tab } from './groups.ts';
+import { demos, exercises, guides, labPages } from './pages.ts';
 
 type Item = DefaultTheme.SidebarItem;
 

@@ -3,8 +3,8 @@
  * page twice, for the browser and for the server, only to turn it back into a string of HTML.
  */
 import type { Plugin } from 'vitepress';
-import { GENERATED_FOLDERS } from '../build/generated-folders.js';
-import { DOCS_FOLDER } from '../build/paths.js';
+import { GENERATED_FOLDERS } from '../build/generated-folders.ts';
+import { DOCS_FOLDER } from '../build/paths.ts';
 
 /** The files that this plugin compiles, and that Vue's plugin must exclude. */
 export const STATIC_PAGES = new RegExp(`/${DOCS_FOLDER}/(${GENERATED_FOLDERS.join('|')})/.*\\.md$`);

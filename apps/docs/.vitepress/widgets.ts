@@ -3,7 +3,7 @@
  * the comment, and show the caption as an ordinary paragraph.
  */
 import type { MarkdownRenderer } from 'vitepress';
-import { WIDGETS } from '../demos/widgets/registry.js';
+import { WIDGETS } from '../demos/widgets/registry.ts';
 
 const MARKER = /^<!--\s*widget:\s*(.*?)\s*-->\s*$/;
 

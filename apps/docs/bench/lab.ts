@@ -1,8 +1,8 @@
 /** Measures the Raft lab's checker: the processor time of a stage, and the length of its counterexamples. */
 import { Bench, median } from '@dsys/bench-kit';
-import { checkStage } from '../course/lab/checker/check.js';
-import { type CheckRequest, STAGES } from '../course/lab/model.js';
-import { CORRECT, MISTAKES } from '../test/lab/solutions.js';
+import { checkStage } from '../course/lab/checker/check.ts';
+import { type CheckRequest, STAGES } from '../course/lab/model.ts';
+import { CORRECT, MISTAKES } from '../test/lab/solutions.ts';
 
 const bench = new Bench('docs-lab', { from: import.meta.url });
 

@@ -1,10 +1,10 @@
 /** Merges the packages' changelogs into one page. Changesets repeats a change in each package, and the page has it once. */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { moved } from './manual.js';
-import { readText } from './page-files.js';
-import { ROOT } from './paths.js';
-import { entriesOf } from './repository-files.js';
+import { moved } from './manual.ts';
+import { readText } from './page-files.ts';
+import { ROOT } from './paths.ts';
+import { entriesOf } from './repository-files.ts';
 
 /**
  * The page's heading for each heading of a changelog, in the page's order. Text before the first one is a note. Changesets

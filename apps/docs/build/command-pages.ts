@@ -3,9 +3,9 @@
  * `apps/cli/help.txt`, which a test keeps equal to the commands' `--help`. The site cannot run the command itself,
  * because `npm start` does not install its dependencies.
  */
-import { blocks, table } from './comments.js';
-import { moved } from './manual.js';
-import { readText } from './page-files.js';
+import { blocks, table } from './comments.ts';
+import { moved } from './manual.ts';
+import { readText } from './page-files.ts';
 
 const FOLDER = 'reference/cli';
 

@@ -7,7 +7,7 @@ import {
   type SomeType,
 } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { commentOf } from './symbols.js';
+import { commentOf } from './symbols.ts';
 
 /** Joins blocks of Markdown, and skips empty ones. */
 export function blocks(...parts: readonly string[]): string {

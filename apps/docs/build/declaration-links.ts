@@ -4,9 +4,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { readText } from './page-files.js';
-import { DOCS_FOLDER, ROOT } from './paths.js';
-import { entriesOf, isFolder } from './repository-files.js';
+import { readText } from './page-files.ts';
+import { DOCS_FOLDER, ROOT } from './paths.ts';
+import { entriesOf, isFolder } from './repository-files.ts';
 
 const LINK = /^(?:\.\.\/)+(packages\/[^/]+\/src[^#]*)#(\w+)$/;
 

@@ -8,7 +8,7 @@ import {
   type SomeType,
 } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { awaited, distinctNameOf, targetOf, typesUsedBy } from './symbols.js';
+import { awaited, distinctNameOf, targetOf, typesUsedBy } from './symbols.ts';
 
 /** A longer declaration gets one line per parameter or alternative. */
 const MAX_LINE_LENGTH = 90;

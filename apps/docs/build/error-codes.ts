@@ -6,8 +6,8 @@ import {
   ReflectionKind,
   type SomeType,
 } from 'typedoc';
-import { readText } from './page-files.js';
-import { isError, targetOf } from './symbols.js';
+import { readText } from './page-files.ts';
+import { isError, targetOf } from './symbols.ts';
 
 type Code = [code: string, description: CommentDisplayPart[]];
 

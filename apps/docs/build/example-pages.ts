@@ -3,9 +3,9 @@
  * and command come from the example's row in `examples/README.md`.
  */
 import { posix } from 'node:path';
-import { demoted, moved } from './manual.js';
-import { listing, readText, WIDE_LAYOUT } from './page-files.js';
-import { anchorOf, entriesOf, exampleEntries, isFolder, LANGUAGES, pageOf } from './repository-files.js';
+import { demoted, moved } from './manual.ts';
+import { listing, readText, WIDE_LAYOUT } from './page-files.ts';
+import { anchorOf, entriesOf, exampleEntries, isFolder, LANGUAGES, pageOf } from './repository-files.ts';
 
 interface Row {
   readonly title: string;

@@ -1,10 +1,10 @@
 /** Renders the fields of options, results and other data types as tables, with one row per field. */
 import { Comment, ReflectionType, type SomeType, TypeParameterReflection, UnionType } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { blocks, descriptionOf, fieldNotes, table } from './comments.js';
-import { codeSpan } from './declarations.js';
-import { type Field, instantiated, type TypeArguments } from './fields.js';
-import { commentOf } from './symbols.js';
+import { blocks, descriptionOf, fieldNotes, table } from './comments.ts';
+import { codeSpan } from './declarations.ts';
+import { type Field, instantiated, type TypeArguments } from './fields.ts';
+import { commentOf } from './symbols.ts';
 
 /** If a table would repeat more rows of the same page than this, it only names those fields. */
 const MAX_REPEATED_ROWS = 4;

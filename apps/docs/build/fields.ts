@@ -1,6 +1,6 @@
 /** Finds the fields of options and results, by following their types through aliases, intersections and unions. */
 import { DeclarationReflection, type ParameterReflection, type ReferenceType, type SomeType } from 'typedoc';
-import { commentOf, holdsOptions } from './symbols.js';
+import { commentOf, holdsOptions } from './symbols.ts';
 
 /** Type arguments by the name of their type parameter. */
 export type TypeArguments = ReadonlyMap<string, SomeType>;

@@ -5,9 +5,9 @@
  * `docs/decisions/0120-reference-links.md` has the reasons.
  */
 import { type ProjectReflection, ReflectionKind, TypeScript as ts } from 'typedoc';
-import { courseSourceFiles } from './declaration-links.js';
-import { readText } from './page-files.js';
-import { listingPageOf } from './repository-files.js';
+import { courseSourceFiles } from './declaration-links.ts';
+import { readText } from './page-files.ts';
+import { listingPageOf } from './repository-files.ts';
 
 export interface Listing {
   /** The file's path in the repository. */

@@ -1,6 +1,6 @@
 /** Turns Markdown from elsewhere in the repository (package READMEs and pages in `docs/`) into pages of the site. */
 import { posix } from 'node:path';
-import { DOCS_FOLDER } from './paths.js';
+import { DOCS_FOLDER } from './paths.ts';
 
 const RELATIVE_LINK = /\]\((?![a-z]+:|#|\/)([^)\s]+)\)/g;
 

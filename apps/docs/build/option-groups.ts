@@ -1,5 +1,5 @@
 /** Groups the options of the functions that start a member, which have too many for one table. */
-import type { Field } from './fields.js';
+import type { Field } from './fields.ts';
 
 const GROUPED_FUNCTIONS = new Set(['replicate', 'openKv']);
 

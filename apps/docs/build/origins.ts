@@ -1,11 +1,11 @@
 /** Renders the line below a heading of the reference: import paths, version, guide and source. */
 import { posix } from 'node:path';
 import { type DeclarationReflection, type Reflection, ReflectionKind } from 'typedoc';
-import { readText } from './page-files.js';
-import { DOCS_FOLDER } from './paths.js';
-import { listingPageOf } from './repository-files.js';
-import { guideOf } from './symbol-guides.js';
-import type { ReferenceRouter } from './typedoc-router.js';
+import { readText } from './page-files.ts';
+import { DOCS_FOLDER } from './paths.ts';
+import { listingPageOf } from './repository-files.ts';
+import { guideOf } from './symbol-guides.ts';
+import type { ReferenceRouter } from './typedoc-router.ts';
 
 /** Returns the line for an entry point, or for its page of shared types. */
 export function entryPointOrigin(router: ReferenceRouter, module: Reflection): string {

@@ -3,8 +3,8 @@
  * classes and functions of a package, and for the everyday methods of a class.
  */
 import { Comment, type DeclarationReflection, ReflectionGroup, ReflectionKind } from 'typedoc';
-import { gatherFamilies } from './method-families.js';
-import { awaited, commentOf, declarationOf, isDataType, isError, targetOf } from './symbols.js';
+import { gatherFamilies } from './method-families.ts';
+import { awaited, commentOf, declarationOf, isDataType, isError, targetOf } from './symbols.ts';
 
 /** The heading of a package's subpaths. */
 export const ENTRY_POINTS = 'Entry points';

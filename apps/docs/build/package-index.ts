@@ -1,9 +1,9 @@
 /** The list of packages on the reference's first page and in its sidebar, in the order of the repository's README. */
 import { posix } from 'node:path';
 import type { DeclarationReflection } from 'typedoc';
-import { blocks, table } from './comments.js';
-import { readText } from './page-files.js';
-import { workspaceOf } from './paths.js';
+import { blocks, table } from './comments.ts';
+import { readText } from './page-files.ts';
+import { workspaceOf } from './paths.ts';
 
 /** A package that is not listed here is a supporting package. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {

@@ -3,10 +3,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { type DeclarationReflection, type Reflection, ReflectionKind, type Router } from 'typedoc';
 import type { DefaultTheme } from 'vitepress';
-import { mainExports } from './main-exports.js';
-import { frontPage } from './manual.js';
-import { anchorOfGroup, ENTRY_POINTS, MAIN_API } from './outline.js';
-import { DOCS, ROOT } from './paths.js';
+import { mainExports } from './main-exports.ts';
+import { frontPage } from './manual.ts';
+import { anchorOfGroup, ENTRY_POINTS, MAIN_API } from './outline.ts';
+import { DOCS, ROOT } from './paths.ts';
 
 type Item = DefaultTheme.SidebarItem;
 

@@ -1,8 +1,8 @@
 /** Reads files of the repository, and writes generated pages. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
-import { DOCS, ROOT } from './paths.js';
-import { LANGUAGES } from './repository-files.js';
+import { DOCS, ROOT } from './paths.ts';
+import { LANGUAGES } from './repository-files.ts';
 
 /** Frontmatter that makes a page wide enough for source files. */
 export const WIDE_LAYOUT = 'aside: false\npageClass: listing';

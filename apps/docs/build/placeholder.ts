@@ -1,5 +1,5 @@
 /** The placeholder for generated pages while they are being built. It reloads itself. */
-import { isGenerated } from './generated-folders.js';
+import { isGenerated } from './generated-folders.ts';
 
 const REFRESH_SECONDS = 3;
 

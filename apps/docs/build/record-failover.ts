@@ -9,8 +9,8 @@ import { copyFileSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium, type Page } from 'playwright-core';
-import { DOCS, ROOT } from './paths.js';
-import { serve } from './serve.js';
+import { DOCS, ROOT } from './paths.ts';
+import { serve } from './serve.ts';
 
 const OUTPUT = join(ROOT, 'docs/failover.gif');
 const MAX_BYTES = 500_000;

@@ -11,20 +11,20 @@ import {
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
-import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.js';
-import { changelogPage } from './changelog.js';
-import { commandLinks, commandPages } from './command-pages.js';
-import { undocumentedCodes } from './error-codes.js';
-import { pathProblem } from './glob-characters.js';
-import { listingsOf } from './listings.js';
-import { mainExports } from './main-exports.js';
-import { arrange, shareExample } from './outline.js';
-import { groupPackages, indexPage } from './package-index.js';
-import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.js';
-import { writePage } from './page-files.js';
-import { DOCS, ROOT } from './paths.js';
-import { declarationOf } from './symbols.js';
-import type { ReferenceRouter } from './typedoc-router.js';
+import { CHANGELOG_PAGE } from '../../../scripts/release/site-pages.ts';
+import { changelogPage } from './changelog.ts';
+import { commandLinks, commandPages } from './command-pages.ts';
+import { undocumentedCodes } from './error-codes.ts';
+import { pathProblem } from './glob-characters.ts';
+import { listingsOf } from './listings.ts';
+import { mainExports } from './main-exports.ts';
+import { arrange, shareExample } from './outline.ts';
+import { groupPackages, indexPage } from './package-index.ts';
+import { readmeOf, sidebarsOf, writeFrontPage } from './package-pages.ts';
+import { writePage } from './page-files.ts';
+import { DOCS, ROOT } from './paths.ts';
+import { declarationOf } from './symbols.ts';
+import type { ReferenceRouter } from './typedoc-router.ts';
 
 /**
  * Writes the reference of the named packages, or of all if none is named. Returns false if a package cannot be read,

@@ -1,8 +1,8 @@
 /** Maps files of the repository to the pages that show them. Paths are relative to the root, and pages to the site. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { fixedPageOf } from '../../../scripts/release/site-pages.js';
-import { ROOT } from './paths.js';
+import { fixedPageOf } from '../../../scripts/release/site-pages.ts';
+import { ROOT } from './paths.ts';
 
 /** The language for syntax highlighting, by file extension. Other files have no page. */
 export const LANGUAGES: Readonly<Record<string, string>> = {

@@ -1,12 +1,12 @@
 /** Writes the pages that are copied from elsewhere in the repository. Git ignores them. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { examplePages } from './example-pages.js';
-import { benchmarksPage, glossaryPage } from './manual.js';
-import { readText, writePage } from './page-files.js';
-import { DOCS, DOCS_FOLDER, ROOT } from './paths.js';
-import { entriesOf, exampleEntries } from './repository-files.js';
-import { sourcePages } from './source-pages.js';
+import { examplePages } from './example-pages.ts';
+import { benchmarksPage, glossaryPage } from './manual.ts';
+import { readText, writePage } from './page-files.ts';
+import { DOCS, DOCS_FOLDER, ROOT } from './paths.ts';
+import { entriesOf, exampleEntries } from './repository-files.ts';
+import { sourcePages } from './source-pages.ts';
 
 /** Copies the benchmarks and the glossary from `docs/` to the guides. */
 export function copyGuides(): void {

@@ -4,7 +4,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import sirv from 'sirv';
-import { notFoundPage } from './not-found.js';
+import { notFoundPage } from './not-found.ts';
 
 export interface ServeOptions {
   /** The folder that is served. */

@@ -7,7 +7,7 @@ import {
   type SignatureReflection,
 } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { blocks, descriptionOf, fieldNotes, labelled, list, table, tagText, textOf } from './comments.js';
+import { blocks, descriptionOf, fieldNotes, labelled, list, table, tagText, textOf } from './comments.ts';
 import {
   callOf,
   codeBlock,
@@ -18,12 +18,12 @@ import {
   parametersOf,
   shortSignatureOf,
   signatureOf,
-} from './declarations.js';
-import type { FieldTables } from './field-tables.js';
-import { fieldsOf, instantiated, optionSets } from './fields.js';
-import { groupOptions, requiredLabel } from './option-groups.js';
-import { awaited, isDataType, targetOf } from './symbols.js';
-import { type Alternative, alternativesOf } from './unions.js';
+} from './declarations.ts';
+import type { FieldTables } from './field-tables.ts';
+import { fieldsOf, instantiated, optionSets } from './fields.ts';
+import { groupOptions, requiredLabel } from './option-groups.ts';
+import { awaited, isDataType, targetOf } from './symbols.ts';
+import { type Alternative, alternativesOf } from './unions.ts';
 
 /** A result with more fields or alternatives is only linked. */
 const MAX_RESULT_PARTS = 12;

@@ -13,9 +13,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { notFoundPage } from './not-found.js';
-import { DOCS } from './paths.js';
-import { copyGuides, writeRepositoryPages } from './repository-pages.js';
+import { notFoundPage } from './not-found.ts';
+import { DOCS } from './paths.ts';
+import { copyGuides, writeRepositoryPages } from './repository-pages.ts';
 
 const { values: flags, positionals: packages } = parseArgs({
   options: {
@@ -33,7 +33,7 @@ copyGuides();
 if (!flags.first) {
   writeRepositoryPages();
   process.stdout.write('• Generating the API reference …\n');
-  const { writeReference } = await import('./reference.js'); // TypeDoc takes seconds to load.
+  const { writeReference } = await import('./reference.ts'); // TypeDoc takes seconds to load.
   const isComplete = await writeReference(packages);
   if (!isComplete && !flags.lenient) process.exit(1);
 }

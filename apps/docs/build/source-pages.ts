@@ -1,8 +1,8 @@
 /** Generates a page for each repository file that the site links to, such as a decision record or a test. */
 import { posix } from 'node:path';
-import { linksIn, moved } from './manual.js';
-import { listing, readText, WIDE_LAYOUT } from './page-files.js';
-import { entriesOf, isFolder, pageOf } from './repository-files.js';
+import { linksIn, moved } from './manual.ts';
+import { listing, readText, WIDE_LAYOUT } from './page-files.ts';
+import { entriesOf, isFolder, pageOf } from './repository-files.ts';
 
 /** On the site, such a link leads to the reference, so its file needs no page. */
 const REFERENCE_LINK = /\]\([^)\s]+#reference\//g;

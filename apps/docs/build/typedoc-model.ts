@@ -19,9 +19,9 @@ import {
   SignatureReflection,
   type SomeType,
 } from 'typedoc';
-import { withoutDeclarations } from './ambient-declarations.js';
-import { entryFiles, importNames, useExportsAsEntryPoints } from './entry-points.js';
-import { targetOf } from './symbols.js';
+import { withoutDeclarations } from './ambient-declarations.ts';
+import { entryFiles, importNames, useExportsAsEntryPoints } from './entry-points.ts';
+import { targetOf } from './symbols.ts';
 
 export function adaptModel(app: Application): void {
   useExportsAsEntryPoints(app);

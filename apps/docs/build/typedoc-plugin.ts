@@ -8,9 +8,9 @@ import {
   ReflectionType,
 } from 'typedoc';
 import { MarkdownPageEvent } from 'typedoc-plugin-markdown';
-import { adaptModel } from './typedoc-model.js';
-import { ReferenceRouter } from './typedoc-router.js';
-import { ReferenceTheme } from './typedoc-theme.js';
+import { adaptModel } from './typedoc-model.ts';
+import { ReferenceRouter } from './typedoc-router.ts';
+import { ReferenceTheme } from './typedoc-theme.ts';
 
 /** Called by TypeDoc. */
 export function load(app: Application): void {

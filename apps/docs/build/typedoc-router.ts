@@ -13,8 +13,8 @@ import {
   type RouterTarget,
 } from 'typedoc';
 import { MemberRouter } from 'typedoc-plugin-markdown';
-import { exportKey } from './imports.js';
-import { declarationOf, isDataType, membersOf, typesUsedBy } from './symbols.js';
+import { exportKey } from './imports.ts';
+import { declarationOf, isDataType, membersOf, typesUsedBy } from './symbols.ts';
 
 export class ReferenceRouter extends MemberRouter {
   /** The address of each export without a page, by the file that TypeDoc's own router would give it. */

@@ -11,18 +11,18 @@ import {
   table,
   tagText,
   textOf,
-} from './comments.js';
-import { callOf, codeBlock, codeSpan, headOf, variableOf } from './declarations.js';
-import { errorCodesOf } from './error-codes.js';
-import { FieldTables } from './field-tables.js';
-import { propertiesOf } from './fields.js';
-import { withOwnImports } from './imports.js';
-import { entryPointOrigin, sectionOrigin, symbolOrigin } from './origins.js';
-import { anchorOfGroup, TYPES } from './outline.js';
-import { section, signatures, typeParameters, unionTable } from './signatures.js';
-import { commentOf, declarationOf, distinctNameOf, holdsOptions, isError, membersOf, subtypesOf } from './symbols.js';
-import type { ReferenceRouter } from './typedoc-router.js';
-import { alternativesOf } from './unions.js';
+} from './comments.ts';
+import { callOf, codeBlock, codeSpan, headOf, variableOf } from './declarations.ts';
+import { errorCodesOf } from './error-codes.ts';
+import { FieldTables } from './field-tables.ts';
+import { propertiesOf } from './fields.ts';
+import { withOwnImports } from './imports.ts';
+import { entryPointOrigin, sectionOrigin, symbolOrigin } from './origins.ts';
+import { anchorOfGroup, TYPES } from './outline.ts';
+import { section, signatures, typeParameters, unionTable } from './signatures.ts';
+import { commentOf, declarationOf, distinctNameOf, holdsOptions, isError, membersOf, subtypesOf } from './symbols.ts';
+import type { ReferenceRouter } from './typedoc-router.ts';
+import { alternativesOf } from './unions.ts';
 
 export class ReferenceTheme extends MarkdownTheme {
   override getRenderContext(page: MarkdownPageEvent<Reflection>): MarkdownThemeContext {

@@ -1,7 +1,7 @@
 /** Lists the alternatives of a union, by following aliases, type arguments, `Extract` and `Exclude`. */
 import { type CommentDisplayPart, ReflectionKind, type SomeType } from 'typedoc';
-import { fieldsOf, literalsOf, type TypeArguments, typeArgumentsOf } from './fields.js';
-import { commentOf, targetOf } from './symbols.js';
+import { fieldsOf, literalsOf, type TypeArguments, typeArgumentsOf } from './fields.ts';
+import { commentOf, targetOf } from './symbols.ts';
 
 export interface Alternative {
   readonly type: SomeType;

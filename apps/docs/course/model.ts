@@ -1,6 +1,6 @@
 /** The messages between an exercise's page and its check, which runs in the sandbox. */
-import type { OrderExecution } from '../demos/generals/execution.js';
-import type { Failure } from '../runner/messages.js';
+import type { OrderExecution } from '../demos/generals/execution.ts';
+import type { Failure } from '../runner/messages.ts';
 
 export interface Cell {
   readonly text: string | number;

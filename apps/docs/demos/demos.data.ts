@@ -1,7 +1,7 @@
 /** The demos by group. Each is a folder, described by the frontmatter of its page. */
 import { createContentLoader } from 'vitepress';
-import { type Group, type GroupedPage, inGroups } from '../.vitepress/groups.js';
-import { thumbnail } from '../.vitepress/theme/thumbnails.js';
+import { type Group, type GroupedPage, inGroups } from '../.vitepress/groups.ts';
+import { thumbnail } from '../.vitepress/theme/thumbnails.ts';
 
 export interface DemoEntry extends GroupedPage {
   readonly lead: string;

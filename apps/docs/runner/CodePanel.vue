@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The editor as a component, for exercises and the playground. The slot is the highlighted original code. */
 import { onBeforeUnmount, onMounted, ref, shallowRef } from 'vue';
-import { type DraftHistory, Editor } from './editor.js';
+import { type DraftHistory, Editor } from './editor.ts';
 
 const props = defineProps<{
   id: string;

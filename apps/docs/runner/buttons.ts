@@ -4,10 +4,10 @@
  */
 
 import { onContentUpdated } from 'vitepress';
-import { isRepeatedClick } from '../demos/kit/click.js';
-import type { CodeBlock } from './code-block.js';
-import { DAMAGED_LINK, hasProgram, readFragment } from './link.js';
-import { draftKey, load } from './storage.js';
+import { isRepeatedClick } from '../demos/kit/click.ts';
+import type { CodeBlock } from './code-block.ts';
+import { DAMAGED_LINK, hasProgram, readFragment } from './link.ts';
+import { draftKey, load } from './storage.ts';
 
 const blocks = new Map<HTMLElement, CodeBlock>();
 
@@ -18,7 +18,7 @@ const programOf = (bar: HTMLElement): HTMLElement[] =>
   allBars().filter(({ dataset }) => dataset['program'] === bar.dataset['program']);
 
 async function activate(bar: HTMLElement, use?: (block: CodeBlock) => void): Promise<void> {
-  const module = await import('./code-block.js').catch(() => null);
+  const module = await import('./code-block.ts').catch(() => null);
   if (!bar.isConnected) return;
   if (module === null) {
     bar.querySelector('.run-status')!.textContent = 'Loading failed. Check your connection, and reload the page.';

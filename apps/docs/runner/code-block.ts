@@ -1,8 +1,8 @@
 /** A code block that the reader runs or edits. */
-import { codeOf, Editor } from './editor.js';
-import { element } from './element.js';
-import { type Failure, MAX_OUTPUT, type Program, type ProgramEvent } from './messages.js';
-import { Sandbox } from './sandbox.js';
+import { codeOf, Editor } from './editor.ts';
+import { element } from './element.ts';
+import { type Failure, MAX_OUTPUT, type Program, type ProgramEvent } from './messages.ts';
+import { Sandbox } from './sandbox.ts';
 
 /** After this time, the status explains what a program may be waiting for. */
 const SLOW_MS = 3_000;

@@ -6,9 +6,9 @@
  * once the reader edits it, so opening a link does not replace the reader's own draft.
  */
 import type { EditorView } from '@codemirror/view';
-import { element } from './element.js';
-import { fragmentOf, hasProgram, type SharedProgram } from './link.js';
-import { draftKey, isSaved, load, save } from './storage.js';
+import { element } from './element.ts';
+import { fragmentOf, hasProgram, type SharedProgram } from './link.ts';
+import { draftKey, isSaved, load, save } from './storage.ts';
 
 const NOT_SAVED =
   'This browser cannot save your code, because its storage is full or disabled. Press Copy link to keep it.';
@@ -187,7 +187,7 @@ export class Editor {
   }
 
   private async open(line = 1): Promise<void> {
-    const module = await import('./codemirror.js').catch(() => null);
+    const module = await import('./codemirror.ts').catch(() => null);
     if (this.isDisposed || this.view !== null) return;
     if (module === null) return this.setStatus('The editor could not be loaded. Reload the page.');
 

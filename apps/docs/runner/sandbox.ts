@@ -14,7 +14,7 @@
  */
 import BUNDLES from 'virtual:sandbox';
 import { withBase } from 'vitepress';
-import { type Failure, MAX_MESSAGE_LENGTH } from './messages.js';
+import { type Failure, MAX_MESSAGE_LENGTH } from './messages.ts';
 
 const FRAME = `<!doctype html>
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline' 'unsafe-eval'; worker-src blob:">

@@ -1,5 +1,5 @@
 import { onBeforeUnmount, onMounted } from 'vue';
-import { hasProgram, readFragment, type SharedProgram } from './link.js';
+import { hasProgram, readFragment, type SharedProgram } from './link.ts';
 
 /** Calls `open` whenever the reader follows a link to a program on this page. It passes null for a damaged link. */
 export function useLink(open: (shared: SharedProgram | null) => void): void {

@@ -2,12 +2,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linkedToRepository } from '../../../scripts/release/repository-links.js';
-import { guides } from '../.vitepress/pages.js';
-import { linksIn } from '../build/manual.js';
-import { readText } from '../build/page-files.js';
-import { DOCS } from '../build/paths.js';
-import { entriesOf } from '../build/repository-files.js';
+import { linkedToRepository } from '../../../scripts/release/repository-links.ts';
+import { guides } from '../.vitepress/pages.ts';
+import { linksIn } from '../build/manual.ts';
+import { readText } from '../build/page-files.ts';
+import { DOCS } from '../build/paths.ts';
+import { entriesOf } from '../build/repository-files.ts';
 
 const BASE = 'https://site.example/';
 const fileOf = (url: URL) => join(DOCS, '.vitepress/dist', url.pathname.replace(/\/$/, '/index.html'));

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ROOT } from '../build/paths.js';
+import { ROOT } from '../build/paths.ts';
 
 const read = (file) => readFileSync(join(ROOT, file), 'utf8');
 const ratiosIn = (text) => text.match(/\d[\d,.]*×/g) ?? [];

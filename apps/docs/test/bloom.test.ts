@@ -1,14 +1,14 @@
 import * as bloom from '@dsys/bloom';
 import { BloomFilter, classicRate } from '@dsys/bloom';
 import { describe, expect, test } from 'vitest';
-import { codeFor } from '../demos/bloom/code.js';
-import { bloomDemo as demo } from '../demos/bloom/demo.js';
-import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from '../demos/bloom/filter.js';
-import { type Action, DEFAULTS, MAX_WORDS, type Shape, start, step } from '../demos/bloom/state.js';
-import { FILLS, ITEMS, type Measured, planOf, predictedRate, trials } from '../demos/bloom/trials.js';
-import { emptyHistory, type History, record } from '../demos/kit/history.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/bloom/code.ts';
+import { bloomDemo as demo } from '../demos/bloom/demo.ts';
+import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from '../demos/bloom/filter.ts';
+import { type Action, DEFAULTS, MAX_WORDS, type Shape, start, step } from '../demos/bloom/state.ts';
+import { FILLS, ITEMS, type Measured, planOf, predictedRate, trials } from '../demos/bloom/trials.ts';
+import { emptyHistory, type History, record } from '../demos/kit/history.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { player } from './played.ts';
 
 const add = (word: string): Action => ({ type: 'add', word });
 const shape = (part: Partial<Shape>): Action => ({ type: 'shape', shape: { ...DEFAULTS.shape, ...part } });

@@ -4,7 +4,7 @@
 import { joinBrowser } from '@dsys/machine-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { expect, inject } from 'vitest';
-import type {} from './shared-site.js';
+import type {} from './shared-site.ts';
 
 export interface Site {
   readonly browser: Browser;

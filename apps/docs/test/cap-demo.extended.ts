@@ -1,15 +1,15 @@
 import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import { runStoreScenario, type StoreTrial } from '@dsys/theorems';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/cap/code.js';
-import { capDemo, rules } from '../demos/cap/demo.js';
-import { lostIn } from '../demos/cap/narration.js';
-import { type Action, type State, start } from '../demos/cap/state.js';
-import { Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { attempts, SETTINGS, wins } from './cap-search.js';
-import { player } from './played.js';
-import { linesOf } from './rounds.js';
+import { codeFor } from '../demos/cap/code.ts';
+import { capDemo, rules } from '../demos/cap/demo.ts';
+import { lostIn } from '../demos/cap/narration.ts';
+import { type Action, type State, start } from '../demos/cap/state.ts';
+import { Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { attempts, SETTINGS, wins } from './cap-search.ts';
+import { player } from './played.ts';
+import { linesOf } from './rounds.ts';
 
 const { step, narrate, goals } = capDemo;
 

@@ -8,8 +8,8 @@ import {
   refutesCap,
   stepsOf,
   unansweredIn,
-} from '../demos/cap/state.js';
-import { traceQuorum } from '../demos/cap/trace.js';
+} from '../demos/cap/state.ts';
+import { traceQuorum } from '../demos/cap/trace.ts';
 
 /** Moving a slider replays the same steps, so it suffices to search each setting separately. */
 export const SETTINGS: readonly Quorums[] = [1, 2, 3].flatMap((r) => [1, 2, 3].map((w) => ({ r, w })));

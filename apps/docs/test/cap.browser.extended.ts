@@ -1,7 +1,7 @@
 /** CAP in the built site, on a phone: by Play, by its lines and by keyboard. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, pressPlay, type Site, textOf, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, pressPlay, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 describeWith([CHROMIUM], 'CAP, in a browser', () => {
   let site: Site;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attempts, SETTINGS, searchStates, wins } from './cap-search.js';
+import { attempts, SETTINGS, searchStates, wins } from './cap-search.ts';
 
 test.each(SETTINGS)(
   'with R = $r and W = $w, no run of up to four clicks reaches the impossible goal of CAP',

@@ -1,12 +1,12 @@
 /** Presses Play in the demos on a fake clock, and measures how fast their captions change. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { shallowRef } from 'vue';
-import { usePlay } from '../demos/kit/use-play.js';
-import { useRun } from '../demos/kit/use-run.js';
-import { readAct } from '../demos/player/acts.js';
-import { captionOf } from '../demos/player/captions.js';
-import { useEagerPlay } from '../demos/replicas/use-eager-play.js';
-import { mounted, playerOf } from './player-page.js';
+import { usePlay } from '../demos/kit/use-play.ts';
+import { useRun } from '../demos/kit/use-run.ts';
+import { readAct } from '../demos/player/acts.ts';
+import { captionOf } from '../demos/player/captions.ts';
+import { useEagerPlay } from '../demos/replicas/use-eager-play.ts';
+import { mounted, playerOf } from './player-page.ts';
 
 const MAX_WORDS_PER_MINUTE = 240;
 

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { casPaxosScene } from '../demos/caspaxos/scene.js';
-import { twoPhaseScene } from '../demos/explore/scene.js';
-import { multiPaxosScene } from '../demos/multi-paxos/scene.js';
-import { paxosScene } from '../demos/paxos/scene.js';
-import { readAct } from '../demos/player/acts.js';
-import { captionOf } from '../demos/player/captions.js';
-import { rulesOf } from '../demos/player/rules.js';
-import { choices, demoOf } from '../demos/player/scene.js';
-import { chosenBySeed } from '../demos/player/seed.js';
-import { pingScene } from '../demos/protocol/scene.js';
-import { raftScene } from '../demos/raft/scene.js';
+import { casPaxosScene } from '../demos/caspaxos/scene.ts';
+import { twoPhaseScene } from '../demos/explore/scene.ts';
+import { multiPaxosScene } from '../demos/multi-paxos/scene.ts';
+import { paxosScene } from '../demos/paxos/scene.ts';
+import { readAct } from '../demos/player/acts.ts';
+import { captionOf } from '../demos/player/captions.ts';
+import { rulesOf } from '../demos/player/rules.ts';
+import { choices, demoOf } from '../demos/player/scene.ts';
+import { chosenBySeed } from '../demos/player/seed.ts';
+import { pingScene } from '../demos/protocol/scene.ts';
+import { raftScene } from '../demos/raft/scene.ts';
 
 /** The greeting and the captions of a run. `next` returns its actions, and then nothing. */
 function captionsOf(scene, options, next) {

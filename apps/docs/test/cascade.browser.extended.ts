@@ -1,7 +1,7 @@
 /** The cascading failure demo in the built site, by keyboard on a phone. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 describeWith([CHROMIUM], 'cascading failure, in a browser', () => {
   let site: Site;

@@ -1,9 +1,9 @@
 import { Ring } from '@dsys/hashring';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/cascade/code.js';
-import { cascadeDemo, rules } from '../demos/cascade/demo.js';
-import { type Action, CAPACITIES, KEY_COUNT, NAMES, overloadedIn, POINTS, type State } from '../demos/cascade/state.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/cascade/code.ts';
+import { cascadeDemo, rules } from '../demos/cascade/demo.ts';
+import { type Action, CAPACITIES, KEY_COUNT, NAMES, overloadedIn, POINTS, type State } from '../demos/cascade/state.ts';
+import { player } from './played.ts';
 
 const { start, step, goals, defaults } = cascadeDemo;
 const play = player(cascadeDemo);

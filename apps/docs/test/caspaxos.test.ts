@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { add } from '../demos/caspaxos/goals.js';
-import { casPaxosScene as scene } from '../demos/caspaxos/scene.js';
-import { forgets } from '../demos/paxos/system.js';
-import { choices } from '../demos/player/scene.js';
-import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.js';
+import { add } from '../demos/caspaxos/goals.ts';
+import { casPaxosScene as scene } from '../demos/caspaxos/scene.ts';
+import { forgets } from '../demos/paxos/system.ts';
+import { choices } from '../demos/player/scene.ts';
+import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.ts';
 
 const played = playOf(scene);
 const sumsOf = ({ world }) => world.history().flatMap(({ type, value }) => (type === 'ok' ? [value] : []));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changelogPage } from '../build/changelog.js';
+import { changelogPage } from '../build/changelog.ts';
 
 function releasesOf(changelogs: Record<string, string>): string[] {
   const page = changelogPage(new Map(Object.entries(changelogs)));

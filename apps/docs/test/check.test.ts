@@ -1,15 +1,15 @@
 import { linearizable, operationsOf, parseHistory } from '@dsys/check';
 import { describe, expect, test } from 'vitest';
-import { testOf } from '../demos/check/code.js';
-import { type Action, checkDemo } from '../demos/check/demo.js';
-import { EXAMPLES } from '../demos/check/examples.js';
-import { type EditableHistory, importHistory, type JudgedHistory } from '../demos/check/import.js';
-import { kindOf } from '../demos/check/models.js';
-import { ndjsonOf, type Packed, packed } from '../demos/check/operation.js';
-import { checkBoard, lines, timeLineOf } from '../demos/check/results.js';
-import { emptyHistory, record } from '../demos/kit/history.js';
-import { digestOf, Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
+import { testOf } from '../demos/check/code.ts';
+import { type Action, checkDemo } from '../demos/check/demo.ts';
+import { EXAMPLES } from '../demos/check/examples.ts';
+import { type EditableHistory, importHistory, type JudgedHistory } from '../demos/check/import.ts';
+import { kindOf } from '../demos/check/models.ts';
+import { ndjsonOf, type Packed, packed } from '../demos/check/operation.ts';
+import { checkBoard, lines, timeLineOf } from '../demos/check/results.ts';
+import { emptyHistory, record } from '../demos/kit/history.ts';
+import { digestOf, Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
 
 function play(...actions: Action[]) {
   const history = actions.reduce(record<Action>, emptyHistory<Action>());

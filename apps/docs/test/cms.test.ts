@@ -1,13 +1,13 @@
 import { CountMinSketch } from '@dsys/cms';
 import { describe, expect, test } from 'vitest';
-import { codeFor } from '../demos/cms/code.js';
-import { cmsDemo } from '../demos/cms/demo.js';
-import { Report } from '../demos/cms/report.js';
-import { type Action, ALL_LINES, DEFAULTS, start, step, WIDTHS } from '../demos/cms/state.js';
-import { accessLog } from '../demos/hashring/data/access-log.js';
-import { emptyHistory, type History, record } from '../demos/kit/history.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/cms/code.ts';
+import { cmsDemo } from '../demos/cms/demo.ts';
+import { Report } from '../demos/cms/report.ts';
+import { type Action, ALL_LINES, DEFAULTS, start, step, WIDTHS } from '../demos/cms/state.ts';
+import { accessLog } from '../demos/hashring/data/access-log.ts';
+import { emptyHistory, type History, record } from '../demos/kit/history.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { player } from './played.ts';
 
 const report = new Report(accessLog());
 const demo = cmsDemo(report);

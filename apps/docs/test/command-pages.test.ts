@@ -1,9 +1,9 @@
 import { createMarkdownRenderer, disposeMdItInstance } from 'vitepress';
 import { expect, test } from 'vitest';
-import { sectionsOf } from '../.vitepress/search/sections.js';
-import { commandLinks, commandPages } from '../build/command-pages.js';
-import { readText } from '../build/page-files.js';
-import { DOCS } from '../build/paths.js';
+import { sectionsOf } from '../.vitepress/search/sections.ts';
+import { commandLinks, commandPages } from '../build/command-pages.ts';
+import { readText } from '../build/page-files.ts';
+import { DOCS } from '../build/paths.ts';
 
 // VitePress caches one renderer per process, which another test file may have created with other options.
 disposeMdItInstance();

@@ -1,5 +1,5 @@
 /** Right and wrong answers to the exercises. The starter and the first solution come from each exercise's page. */
-import { readText } from '../build/page-files.js';
+import { readText } from '../build/page-files.ts';
 
 export function blocksOf(exercise: string): { starter: string; solution: string } {
   const blocks = Array.from(

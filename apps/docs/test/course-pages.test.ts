@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { exercises } from '../.vitepress/pages.js';
-import { declarationOf, declarationsIn } from '../build/declaration-links.js';
-import { readText } from '../build/page-files.js';
-import { ANSWERS, blocksOf } from './course-answers.js';
+import { exercises } from '../.vitepress/pages.ts';
+import { declarationOf, declarationsIn } from '../build/declaration-links.ts';
+import { readText } from '../build/page-files.ts';
+import { ANSWERS, blocksOf } from './course-answers.ts';
 
 const NAMES = Object.keys(ANSWERS);
 

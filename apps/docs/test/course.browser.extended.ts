@@ -1,8 +1,8 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
-import { ANSWERS, blocksOf } from './course-answers.js';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
+import { ANSWERS, blocksOf } from './course-answers.ts';
 
 describeWith([CHROMIUM], 'the course in a browser', () => {
   let site: Site;

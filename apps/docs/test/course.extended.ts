@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { CHECKS } from '../course/checks/index.js';
-import { runCheck } from '../course/worker/run-check.js';
-import { Solution } from '../course/worker/solution.js';
-import { evaluate } from '../runner/worker/evaluate.js';
-import { ANSWERS, blocksOf } from './course-answers.js';
+import { CHECKS } from '../course/checks/index.ts';
+import { runCheck } from '../course/worker/run-check.ts';
+import { Solution } from '../course/worker/solution.ts';
+import { evaluate } from '../runner/worker/evaluate.ts';
+import { ANSWERS, blocksOf } from './course-answers.ts';
 
 const ignore = () => undefined;
 const check = async (exercise: string, code: string) =>

@@ -1,7 +1,7 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readText } from '../build/page-files.js';
-import { openPage, openSite, type Site, textOf, visit } from './browser.js';
+import { readText } from '../build/page-files.ts';
+import { openPage, openSite, type Site, textOf, visit } from './browser.ts';
 
 describeWith([CHROMIUM], 'links to files of the repository', () => {
   let site: Site;

@@ -1,7 +1,7 @@
 /** *Explore*, in the built site: the search in its worker, stopped and to its end. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
+import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.ts';
 
 const PATH = 'demos/explore/index.html';
 

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { PALETTE } from '@dsys/drawing';
 import { replay } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { twoPhaseScene } from '../demos/explore/scene.js';
-import { Search } from '../demos/explore/search.js';
-import { emptyHistory, record } from '../demos/kit/history.js';
-import { Replay } from '../demos/kit/replay.js';
-import { choices, demoOf } from '../demos/player/scene.js';
+import { twoPhaseScene } from '../demos/explore/scene.ts';
+import { Search } from '../demos/explore/search.ts';
+import { emptyHistory, record } from '../demos/kit/history.ts';
+import { Replay } from '../demos/kit/replay.ts';
+import { choices, demoOf } from '../demos/player/scene.ts';
 
 const demo = demoOf(twoPhaseScene);
 

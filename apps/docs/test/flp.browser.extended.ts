@@ -1,7 +1,7 @@
 /** FLP in the built site: the reader is the network, by mouse, by keyboard, on a phone. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 const PATH = 'demos/flp/index.html';
 

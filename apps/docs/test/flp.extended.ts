@@ -1,11 +1,11 @@
 import { paxos } from '@dsys/paxos';
 import { coreSystem, coresOf, lasso } from '@dsys/theorems';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/flp/code.js';
-import { flpDemo, rules } from '../demos/flp/demo.js';
-import { type Action, nextMessage, type State } from '../demos/flp/state.js';
-import { canonicalize, decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS } from '../demos/flp/system.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/flp/code.ts';
+import { flpDemo, rules } from '../demos/flp/demo.ts';
+import { type Action, nextMessage, type State } from '../demos/flp/state.ts';
+import { canonicalize, decided, decisionIn, ESCAPES, type Escape, messagesIn, SYSTEMS } from '../demos/flp/system.ts';
+import { player } from './played.ts';
 
 const play = player(flpDemo);
 const [dance, withPause] = flpDemo.goals.map(({ solution }) => solution!().actions);

@@ -1,11 +1,11 @@
 /** Tests the numbers in the demos' sentences. */
 import { describe, expect, test } from 'vitest';
-import { bloomDemo } from '../demos/bloom/demo.js';
-import { checkDemo } from '../demos/check/demo.js';
-import { generalsDemo } from '../demos/generals/demo.js';
-import { percent as ringPercent } from '../demos/hashring/narration.js';
-import { counted, percent } from '../demos/kit/format.js';
-import { player } from './played.js';
+import { bloomDemo } from '../demos/bloom/demo.ts';
+import { checkDemo } from '../demos/check/demo.ts';
+import { generalsDemo } from '../demos/generals/demo.ts';
+import { percent as ringPercent } from '../demos/hashring/narration.ts';
+import { counted, percent } from '../demos/kit/format.ts';
+import { player } from './played.ts';
 
 describe('counts', () => {
   test.each([

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { ProtocolTypes } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { demoOf, nodeSentence, type Scene, shownNodes } from '../demos/player/scene.js';
+import { Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { demoOf, nodeSentence, type Scene, shownNodes } from '../demos/player/scene.ts';
 
 export interface FrozenRun {
   /** The part of the link behind `#run=`. */

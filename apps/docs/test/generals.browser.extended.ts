@@ -1,7 +1,7 @@
 /** The Byzantine generals, in the built site: by Play, by mouse, by keyboard, on a phone. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, type Site, textOf, visit } from './browser.js';
+import { openPage, openSite, type Site, textOf, visit } from './browser.ts';
 
 const PATH = 'demos/generals/index.html';
 

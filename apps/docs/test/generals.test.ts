@@ -1,10 +1,10 @@
 import { exploreAll, oralMessages, run, signedMessages } from '@dsys/generals';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/generals/code.js';
-import { generalsDemo } from '../demos/generals/demo.js';
-import { brokenAssumption, executionOf } from '../demos/generals/execution.js';
-import { type Action, MEANS, NODES, start, WITHSTANDS } from '../demos/generals/state.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/generals/code.ts';
+import { generalsDemo } from '../demos/generals/demo.ts';
+import { brokenAssumption, executionOf } from '../demos/generals/execution.ts';
+import { type Action, MEANS, NODES, start, WITHSTANDS } from '../demos/generals/state.ts';
+import { player } from './played.ts';
 
 const play = player(generalsDemo);
 const round: Action = { type: 'round' };

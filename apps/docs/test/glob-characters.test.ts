@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pathProblem } from '../build/glob-characters.js';
+import { pathProblem } from '../build/glob-characters.ts';
 
 test.each([
   ['/src/dsys [old]/', 'absolute', '['],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { paxosScene } from '../demos/paxos/scene.js';
-import { demoOf } from '../demos/player/scene.js';
-import { playerOf } from './player-page.js';
+import { paxosScene } from '../demos/paxos/scene.ts';
+import { demoOf } from '../demos/player/scene.ts';
+import { playerOf } from './player-page.ts';
 
 const goalOf = (id: string) => demoOf(paxosScene).goals.find((goal) => goal.id === id)!;
 

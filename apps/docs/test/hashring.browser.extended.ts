@@ -3,9 +3,9 @@ import { diff, Ring } from '@dsys/hashring';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { DEFAULTS } from '../demos/hashring/state.js';
-import { openPage, openSite, overflow, type Site, textOf, visit, type Watched } from './browser.js';
-import { measure } from './ring-demo.js';
+import { DEFAULTS } from '../demos/hashring/state.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit, type Watched } from './browser.ts';
+import { measure } from './ring-demo.ts';
 
 const PATH = 'demos/hashring/index.html';
 const sentence = (page: Page): Promise<string> => textOf(page, '.kit-sentence');

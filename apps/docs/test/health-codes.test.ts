@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { DOCS, ROOT } from '../build/paths.js';
+import { DOCS, ROOT } from '../build/paths.ts';
 
 const read = (...path) => readFileSync(join(...path), 'utf8');
 const captures = (text, pattern) => [...text.matchAll(pattern)].map(([, capture]) => capture);

@@ -10,7 +10,7 @@ import {
   pathTo,
   record,
   START,
-} from '../demos/kit/history.js';
+} from '../demos/kit/history.ts';
 
 const after = (...actions: string[]): History<string> => actions.reduce(record, emptyHistory<string>());
 

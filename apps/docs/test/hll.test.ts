@@ -1,14 +1,14 @@
 import * as hll from '@dsys/hll';
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { codeFor } from '../demos/hll/code.js';
-import { hllDemo as demo } from '../demos/hll/demo.js';
-import { landingOf, rowsOf, sketchOf } from '../demos/hll/sketches.js';
-import { type Action, DEFAULTS, MAX_COUNT, type State, start, step } from '../demos/hll/state.js';
-import { type Measured, pointsOf, predictedError, trials } from '../demos/hll/trials.js';
-import { emptyHistory, type History, record } from '../demos/kit/history.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { player } from './played.js';
+import { codeFor } from '../demos/hll/code.ts';
+import { hllDemo as demo } from '../demos/hll/demo.ts';
+import { landingOf, rowsOf, sketchOf } from '../demos/hll/sketches.ts';
+import { type Action, DEFAULTS, MAX_COUNT, type State, start, step } from '../demos/hll/state.ts';
+import { type Measured, pointsOf, predictedError, trials } from '../demos/hll/trials.ts';
+import { emptyHistory, type History, record } from '../demos/kit/history.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { player } from './played.ts';
 
 const add = (part: 'a' | 'b' | 'both', count: number): Action => ({ type: 'add', part, count });
 const precision = (value: number): Action => ({ type: 'precision', precision: value });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { accessLog } from '../demos/hashring/data/access-log.js';
-import { keysOf, MAX_LINES } from '../demos/kit/keys.js';
+import { accessLog } from '../demos/hashring/data/access-log.ts';
+import { keysOf, MAX_LINES } from '../demos/kit/keys.ts';
 
 const log = [
   '192.0.2.1 - - [12/Mar/2025:09:00:03 +0000] "GET /a?x=1 HTTP/1.1" 200 5',

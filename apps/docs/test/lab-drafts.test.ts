@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { RELEASED_STORAGE, RELEASED_VERSIONS } from './lab/released-drafts.js';
+import { RELEASED_STORAGE, RELEASED_VERSIONS } from './lab/released-drafts.ts';
 
 let stored: Map<string, string>;
 let quota: number;
@@ -23,8 +23,8 @@ afterEach(() => vi.unstubAllGlobals());
 /** Loads the modules again, as a reload of the page does. */
 async function reload() {
   vi.resetModules();
-  const { load, isSaved } = await import('../runner/storage.js');
-  const drafts = await import('../course/lab/components/drafts.js');
+  const { load, isSaved } = await import('../runner/storage.ts');
+  const drafts = await import('../course/lab/components/drafts.ts');
   return {
     ...drafts,
     isSaved: () => isSaved(drafts.DRAFT_KEY),

@@ -1,11 +1,11 @@
 /** Checks that the lab's verdicts do not depend on lucky seeds. It tries ten other sets at a `DSYS_SCALE` of 1. */
 import { expect, test } from 'vitest';
-import { compile } from '../course/lab/checker/compile.js';
-import { Meter } from '../course/lab/checker/meter.js';
-import { SCOPE_NAMES } from '../course/lab/checker/scope.js';
-import { search } from '../course/lab/checker/search.js';
-import { STAGES } from '../course/lab/model.js';
-import { ADVISED, CORRECT, MISTAKES } from './lab/solutions.js';
+import { compile } from '../course/lab/checker/compile.ts';
+import { Meter } from '../course/lab/checker/meter.ts';
+import { SCOPE_NAMES } from '../course/lab/checker/scope.ts';
+import { search } from '../course/lab/checker/search.ts';
+import { STAGES } from '../course/lab/model.ts';
+import { ADVISED, CORRECT, MISTAKES } from './lab/solutions.ts';
 
 const SCALE = Number(process.env.DSYS_SCALE ?? 1);
 const SEED_SETS = Array.from({ length: Math.ceil(Math.min(10 * SCALE, 9 + SCALE)) }, (_, i) => i + 1);

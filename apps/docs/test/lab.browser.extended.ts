@@ -1,12 +1,12 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { checkStage } from '../course/lab/checker/check.js';
-import { STAGES } from '../course/lab/model.js';
-import { fragmentOf } from '../runner/link.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
-import { RELEASED_STORAGE, RELEASED_VERSIONS } from './lab/released-drafts.js';
-import { edited, mistake, reference, STARTER } from './lab/solutions.js';
+import { checkStage } from '../course/lab/checker/check.ts';
+import { STAGES } from '../course/lab/model.ts';
+import { fragmentOf } from '../runner/link.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
+import { RELEASED_STORAGE, RELEASED_VERSIONS } from './lab/released-drafts.ts';
+import { edited, mistake, reference, STARTER } from './lab/solutions.ts';
 
 describeWith([CHROMIUM], 'the Raft lab in a browser', () => {
   let site: Site;

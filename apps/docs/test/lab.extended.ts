@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { DOCS } from '../build/paths.js';
-import { checkStage } from '../course/lab/checker/check.js';
-import { diagramOf, pictureAt } from '../course/lab/components/playback.js';
-import { STAGES, TIMED_OUT } from '../course/lab/model.js';
-import { MAX_MESSAGE_LENGTH } from '../runner/messages.js';
-import { ADVISED, CORRECT, edited, MISTAKES, mistake, reference, STARTER, withTicks } from './lab/solutions.js';
+import { DOCS } from '../build/paths.ts';
+import { checkStage } from '../course/lab/checker/check.ts';
+import { diagramOf, pictureAt } from '../course/lab/components/playback.ts';
+import { STAGES, TIMED_OUT } from '../course/lab/model.ts';
+import { MAX_MESSAGE_LENGTH } from '../runner/messages.ts';
+import { ADVISED, CORRECT, edited, MISTAKES, mistake, reference, STARTER, withTicks } from './lab/solutions.ts';
 
 test.each(CORRECT)('$title passes all stages without advice', ({ code }) => {
   for (const stage of STAGES) expect(checkStage({ code, stage })).toMatchObject({ type: 'passed', advice: null });

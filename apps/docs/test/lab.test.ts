@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { readText } from '../build/page-files.js';
-import { checkStage } from '../course/lab/checker/check.js';
-import { compile, LOOP_GUARD } from '../course/lab/checker/compile.js';
-import { foldRepetitions } from '../course/lab/checker/folding.js';
-import { PROPERTIES } from '../course/lab/checker/properties.js';
-import { reportOf } from '../course/lab/command/report.js';
-import { diagramOf, pictureAt } from '../course/lab/components/playback.js';
-import { textOfFile } from '../course/lab/file-text.js';
-import { edited, MISTAKES, STARTER } from './lab/solutions.js';
+import { readText } from '../build/page-files.ts';
+import { checkStage } from '../course/lab/checker/check.ts';
+import { compile, LOOP_GUARD } from '../course/lab/checker/compile.ts';
+import { foldRepetitions } from '../course/lab/checker/folding.ts';
+import { PROPERTIES } from '../course/lab/checker/properties.ts';
+import { reportOf } from '../course/lab/command/report.ts';
+import { diagramOf, pictureAt } from '../course/lab/components/playback.ts';
+import { textOfFile } from '../course/lab/file-text.ts';
+import { edited, MISTAKES, STARTER } from './lab/solutions.ts';
 
 /** Checks the starter code with a statement on line 13, which runs when a timer fires. */
 const checkWith = (statement, stage = 1) =>

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 const PATH = 'demos/lock/index.html';
 const KV = join(import.meta.dirname, '../../../packages/kv');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { LockCluster, TICK_MS } from '../demos/lock/cluster.js';
-import { believedToken, captionOf, isStale, storyAction } from '../demos/lock/story.js';
-import { lanesOf, WINDOW_MS } from '../demos/lock/timeline.js';
+import { LockCluster, TICK_MS } from '../demos/lock/cluster.ts';
+import { believedToken, captionOf, isStale, storyAction } from '../demos/lock/story.ts';
+import { lanesOf, WINDOW_MS } from '../demos/lock/timeline.ts';
 
 /** Plays the guided run to its end. */
 async function guided(checksTokens) {

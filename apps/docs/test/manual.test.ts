@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { frontPage, glossaryPage, moved } from '../build/manual.js';
-import { forVue } from '../build/typedoc-plugin.js';
+import { frontPage, glossaryPage, moved } from '../build/manual.ts';
+import { forVue } from '../build/typedoc-plugin.ts';
 
 const page = (readme: string): string => moved(readme, 'packages/hashring', 'reference/hashring');
 

@@ -1,11 +1,11 @@
 import { replay } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.js';
-import { slotTable } from '../demos/multi-paxos/slots.js';
-import { forgets } from '../demos/paxos/system.js';
-import { readAct, worldActions } from '../demos/player/acts.js';
-import { demoOf } from '../demos/player/scene.js';
-import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.js';
+import { multiPaxosScene as scene } from '../demos/multi-paxos/scene.ts';
+import { slotTable } from '../demos/multi-paxos/slots.ts';
+import { forgets } from '../demos/paxos/system.ts';
+import { readAct, worldActions } from '../demos/player/acts.ts';
+import { demoOf } from '../demos/player/scene.ts';
+import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.ts';
 
 const played = playOf(scene);
 /** The used slots of each node, in words. */

@@ -2,17 +2,17 @@ import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { createMarkdownRenderer } from 'vitepress';
 import { describe, expect, test } from 'vitest';
-import { inGroups } from '../.vitepress/groups.js';
-import { guides } from '../.vitepress/pages.js';
-import { repositoryLinks, resolveLink } from '../.vitepress/repository-links.js';
-import { sectionsOf } from '../.vitepress/search/sections.js';
-import { exampleSidebar, handwrittenSidebars } from '../.vitepress/sidebars.js';
-import { thumbnail } from '../.vitepress/theme/thumbnails.js';
-import { isGenerated } from '../build/generated-folders.js';
-import { linksIn } from '../build/manual.js';
-import { readText } from '../build/page-files.js';
-import { DOCS } from '../build/paths.js';
-import { entriesOf } from '../build/repository-files.js';
+import { inGroups } from '../.vitepress/groups.ts';
+import { guides } from '../.vitepress/pages.ts';
+import { repositoryLinks, resolveLink } from '../.vitepress/repository-links.ts';
+import { sectionsOf } from '../.vitepress/search/sections.ts';
+import { exampleSidebar, handwrittenSidebars } from '../.vitepress/sidebars.ts';
+import { thumbnail } from '../.vitepress/theme/thumbnails.ts';
+import { isGenerated } from '../build/generated-folders.ts';
+import { linksIn } from '../build/manual.ts';
+import { readText } from '../build/page-files.ts';
+import { DOCS } from '../build/paths.ts';
+import { entriesOf } from '../build/repository-files.ts';
 
 const md = await createMarkdownRenderer(DOCS, { highlight: (code) => code, config: repositoryLinks });
 

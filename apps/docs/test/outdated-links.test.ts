@@ -1,8 +1,8 @@
 /** A link must not show another run without saying so. */
 import { expect, test } from 'vitest';
-import { emptyHistory, record } from '../demos/kit/history.js';
-import { checkLink } from '../demos/kit/replay.js';
-import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.js';
+import { emptyHistory, record } from '../demos/kit/history.ts';
+import { checkLink } from '../demos/kit/replay.ts';
+import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.ts';
 
 /** A demo that adds numbers, as its code was before or after a change. */
 const adder = ({ factor = 1, max = 9 } = {}) =>

@@ -3,8 +3,8 @@ import { CountMinSketch } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 const listOf = (count: number): string => Array.from({ length: count }, (_, i) => `key-${i}`).join('\n');
 

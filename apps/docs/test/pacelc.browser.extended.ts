@@ -1,7 +1,7 @@
 /** PACELC in the built site, on a phone: by Play and by keyboard. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 describeWith([CHROMIUM], 'PACELC, in a browser', () => {
   let site: Site;

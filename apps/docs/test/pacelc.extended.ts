@@ -1,9 +1,9 @@
 import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import { classify, runStoreScenario } from '@dsys/theorems';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/pacelc/code.js';
-import { pacelcDemo, rules } from '../demos/pacelc/demo.js';
-import { labelOf, ORDER, requestMs, type State, statisticsOf } from '../demos/pacelc/state.js';
+import { codeFor } from '../demos/pacelc/code.ts';
+import { pacelcDemo, rules } from '../demos/pacelc/demo.ts';
+import { labelOf, ORDER, requestMs, type State, statisticsOf } from '../demos/pacelc/state.ts';
 
 const { step, narrate, goals, start, defaults } = pacelcDemo;
 

@@ -11,8 +11,8 @@ import {
   textOf,
   visit,
   visitWithoutTime,
-} from './browser.js';
-import type { FrozenRun } from './frozen-runs.js';
+} from './browser.ts';
+import type { FrozenRun } from './frozen-runs.ts';
 
 const PATH = 'demos/paxos/index.html';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { costs } from '../demos/paxos/cost.js';
-import { paxosScene } from '../demos/paxos/scene.js';
-import { rulesOf } from '../demos/player/rules.js';
-import { demoOf } from '../demos/player/scene.js';
-import { atRandom, holdGoals, playOf } from './scenes.js';
+import { costs } from '../demos/paxos/cost.ts';
+import { paxosScene } from '../demos/paxos/scene.ts';
+import { rulesOf } from '../demos/player/rules.ts';
+import { demoOf } from '../demos/player/scene.ts';
+import { atRandom, holdGoals, playOf } from './scenes.ts';
 
 const demo = demoOf(paxosScene);
 const rules = rulesOf(paxosScene);

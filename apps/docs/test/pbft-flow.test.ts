@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { goals, pbftDemo, rules } from '../demos/pbft/demo.js';
-import { flowOf } from '../demos/pbft/flow.js';
+import { goals, pbftDemo, rules } from '../demos/pbft/demo.ts';
+import { flowOf } from '../demos/pbft/flow.ts';
 
 /** The diagram after these actions, while the next automatic event is animated. */
 function flowAfter(scene, actions) {

@@ -1,7 +1,7 @@
 /** Two traitors of four in the built site, on a phone: by Play and by keyboard. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 describeWith([CHROMIUM], 'two traitors of four, in a browser', () => {
   let site: Site;

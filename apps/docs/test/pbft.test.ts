@@ -3,11 +3,11 @@ import { checkCluster, findEquivocations, verifyEquivocation } from '@dsys/pbft'
 import { verifyClaim } from '@dsys/pbft/keys';
 import { named } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { Replay } from '../demos/kit/replay.js';
-import { decodeRun } from '../demos/kit/run.js';
-import { codeFor } from '../demos/pbft/code.js';
-import { goals, pbftDemo, rules } from '../demos/pbft/demo.js';
-import { ledgerOf, messagesTo } from '../demos/pbft/messages.js';
+import { Replay } from '../demos/kit/replay.ts';
+import { decodeRun } from '../demos/kit/run.ts';
+import { codeFor } from '../demos/pbft/code.ts';
+import { goals, pbftDemo, rules } from '../demos/pbft/demo.ts';
+import { ledgerOf, messagesTo } from '../demos/pbft/messages.ts';
 import {
   type Action,
   canWait,
@@ -17,9 +17,9 @@ import {
   type State,
   start,
   step,
-} from '../demos/pbft/state.js';
-import type { Scene } from '../demos/pbft/system.js';
-import { rowsOf } from '../demos/pbft/vote-table.js';
+} from '../demos/pbft/state.ts';
+import type { Scene } from '../demos/pbft/system.ts';
+import { rowsOf } from '../demos/pbft/vote-table.ts';
 
 /** Returns the caption of a step. Every caption in these tests must have at most 15 words. */
 function captionOf(before: State, action: Action, after: State): string {

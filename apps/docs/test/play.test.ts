@@ -1,15 +1,15 @@
 /** Tests Play with a fake clock. */
 import type { ProtocolTypes } from '@dsys/core';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { twoPhaseScene } from '../demos/explore/scene.js';
-import { type Play, TICK_MS } from '../demos/kit/use-play.js';
-import type { RunInPage } from '../demos/kit/use-run.js';
-import { actorsOf, readAct } from '../demos/player/acts.js';
-import { choices, demoOf, type Scene, type SceneOptions, type Stage } from '../demos/player/scene.js';
-import { type Slot, slotsAfter } from '../demos/player/slots.js';
-import { pingScene } from '../demos/protocol/scene.js';
-import { raftScene } from '../demos/raft/scene.js';
-import { playerOf as pageOf } from './player-page.js';
+import { twoPhaseScene } from '../demos/explore/scene.ts';
+import { type Play, TICK_MS } from '../demos/kit/use-play.ts';
+import type { RunInPage } from '../demos/kit/use-run.ts';
+import { actorsOf, readAct } from '../demos/player/acts.ts';
+import { choices, demoOf, type Scene, type SceneOptions, type Stage } from '../demos/player/scene.ts';
+import { type Slot, slotsAfter } from '../demos/player/slots.ts';
+import { pingScene } from '../demos/protocol/scene.ts';
+import { raftScene } from '../demos/raft/scene.ts';
+import { playerOf as pageOf } from './player-page.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,6 +1,6 @@
-import { emptyHistory, type History, record } from '../demos/kit/history.js';
-import { Replay } from '../demos/kit/replay.js';
-import type { Demo } from '../demos/kit/run.js';
+import { emptyHistory, type History, record } from '../demos/kit/history.ts';
+import { Replay } from '../demos/kit/replay.ts';
+import type { Demo } from '../demos/kit/run.ts';
 
 /** A demo's state after some actions, the narration of the last action, and the IDs of the goals reached. */
 export interface Played<State> {

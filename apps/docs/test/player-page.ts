@@ -1,11 +1,11 @@
 /** A scene's run and playback, wired as `WorldPlayer.vue` does, without a page. */
 import { onTestFinished, vi } from 'vitest';
 import { createRenderer, shallowRef } from 'vue';
-import { usePlay } from '../demos/kit/use-play.js';
-import { useRun } from '../demos/kit/use-run.js';
-import { rulesOf } from '../demos/player/rules.js';
-import { demoOf } from '../demos/player/scene.js';
-import { useTour } from '../demos/player/use-tour.js';
+import { usePlay } from '../demos/kit/use-play.ts';
+import { useRun } from '../demos/kit/use-run.ts';
+import { rulesOf } from '../demos/player/rules.ts';
+import { demoOf } from '../demos/player/scene.ts';
+import { useTour } from '../demos/player/use-tour.ts';
 
 /** A renderer that draws nothing. Server rendering would not cache computed values, and so replay the run on every read. */
 const { createApp } = createRenderer({ createComment: () => ({}), insert() {} });

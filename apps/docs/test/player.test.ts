@@ -1,14 +1,14 @@
 import type { ProtocolTypes } from '@dsys/core';
 import { replay } from '@dsys/sim';
 import { describe, expect, test, vi } from 'vitest';
-import { twoPhaseScene } from '../demos/explore/scene.js';
-import { cutLinks, cutSentence, linksBetween, readAct, severing } from '../demos/player/acts.js';
-import { testOf } from '../demos/player/code.js';
-import { cross, overlaps, placeLabels } from '../demos/player/layout.js';
-import { choices, demoOf, type Scene } from '../demos/player/scene.js';
-import { chosenBySeed } from '../demos/player/seed.js';
-import { pingScene } from '../demos/protocol/scene.js';
-import { raftScene } from '../demos/raft/scene.js';
+import { twoPhaseScene } from '../demos/explore/scene.ts';
+import { cutLinks, cutSentence, linksBetween, readAct, severing } from '../demos/player/acts.ts';
+import { testOf } from '../demos/player/code.ts';
+import { cross, overlaps, placeLabels } from '../demos/player/layout.ts';
+import { choices, demoOf, type Scene } from '../demos/player/scene.ts';
+import { chosenBySeed } from '../demos/player/seed.ts';
+import { pingScene } from '../demos/protocol/scene.ts';
+import { raftScene } from '../demos/raft/scene.ts';
 
 const demo = demoOf(raftScene);
 const after = (...acts: readonly string[]) => acts.reduce(demo.step, demo.start(demo.defaults));

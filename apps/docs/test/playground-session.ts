@@ -6,10 +6,10 @@ import * as cms from '@dsys/cms';
 import * as service from '@dsys/core/service';
 import * as hashring from '@dsys/hashring';
 import * as hll from '@dsys/hll';
-import { DOCS } from '../build/paths.js';
-import type { Action, Message, ProtocolName } from '../demos/playground/model.js';
-import { loadDefinition } from '../demos/playground/worker/definition.js';
-import { Session } from '../demos/playground/worker/session.js';
+import { DOCS } from '../build/paths.ts';
+import type { Action, Message, ProtocolName } from '../demos/playground/model.ts';
+import { loadDefinition } from '../demos/playground/worker/definition.ts';
+import { Session } from '../demos/playground/worker/session.ts';
 
 const MODULES: Record<string, unknown> = { bloom, cms, hashring, hll, 'core/service': service };
 const PAGE = readFileSync(join(DOCS, 'demos/playground/index.md'), 'utf8');

@@ -1,9 +1,9 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PROTOCOLS } from '../demos/playground/model.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
-import { edit } from './code-blocks.js';
+import { PROTOCOLS } from '../demos/playground/model.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
+import { edit } from './code-blocks.ts';
 
 const GUESTS = `import { defineService } from '@dsys/raft/service';
 export default defineService({

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { COST_ROWS } from '../demos/playground/costs.js';
-import { type Action, linkOf, PROTOCOLS } from '../demos/playground/model.js';
-import { narrate } from '../demos/playground/narration.js';
-import { checksumOf } from '../demos/playground/worker/definition.js';
-import { fragmentOf, readFragment } from '../runner/link.js';
-import { call, define, play, preset } from './playground-session.js';
+import { COST_ROWS } from '../demos/playground/costs.ts';
+import { type Action, linkOf, PROTOCOLS } from '../demos/playground/model.ts';
+import { narrate } from '../demos/playground/narration.ts';
+import { checksumOf } from '../demos/playground/worker/definition.ts';
+import { fragmentOf, readFragment } from '../runner/link.ts';
+import { call, define, play, preset } from './playground-session.ts';
 
 const add = call('add', '1');
 

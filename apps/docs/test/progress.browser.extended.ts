@@ -1,9 +1,9 @@
 /** What the reader has done stays: goals, runs, answers and solved exercises. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
-import { edit } from './code-blocks.js';
-import { blocksOf } from './course-answers.js';
+import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.ts';
+import { edit } from './code-blocks.ts';
+import { blocksOf } from './course-answers.ts';
 
 describeWith([CHROMIUM], 'the reader’s progress in a browser', () => {
   let site: Site;

@@ -2,7 +2,7 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.js';
+import { openPage, openParts, openSite, type Site, textOf, visit } from './browser.ts';
 
 const PATH = 'demos/protocol/index.html';
 

@@ -2,13 +2,13 @@ import { PING_DEFAULTS, type PingWords } from '@dsys/examples/advanced/ping-coun
 import { forgetful, pingSystem } from '@dsys/examples/advanced/ping-counter/system.js';
 import { replay } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { emptyHistory, line, record } from '../demos/kit/history.js';
-import { digestOf, Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { diagramOf } from '../demos/player/diagram.js';
-import { labelOf } from '../demos/player/narration.js';
-import { choices, demoOf, type SceneOptions, type Stage } from '../demos/player/scene.js';
-import { pingScene } from '../demos/protocol/scene.js';
+import { emptyHistory, line, record } from '../demos/kit/history.ts';
+import { digestOf, Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { diagramOf } from '../demos/player/diagram.ts';
+import { labelOf } from '../demos/player/narration.ts';
+import { choices, demoOf, type SceneOptions, type Stage } from '../demos/player/scene.ts';
+import { pingScene } from '../demos/protocol/scene.ts';
 
 const demo = demoOf(pingScene);
 

@@ -1,7 +1,7 @@
 /** The quorum store demo in the built site, by keyboard on a phone. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, pressPlay, type Site, textOf, visitWithoutTime } from './browser.js';
+import { openPage, openSite, overflow, pressPlay, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 describeWith([CHROMIUM], 'the quorum store, in a browser', () => {
   let site: Site;

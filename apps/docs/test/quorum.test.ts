@@ -1,11 +1,11 @@
 import { ManualClock } from '@dsys/core/driver';
 import { testCluster } from '@dsys/quorum/service-testing';
 import { expect, test } from 'vitest';
-import { codeFor } from '../demos/quorum/code.js';
-import { quorumDemo, rules } from '../demos/quorum/demo.js';
-import { type Action, type Client, ITEMS, type State, TOPICS, type Topic } from '../demos/quorum/state.js';
-import { player } from './played.js';
-import { linesOf } from './rounds.js';
+import { codeFor } from '../demos/quorum/code.ts';
+import { quorumDemo, rules } from '../demos/quorum/demo.ts';
+import { type Action, type Client, ITEMS, type State, TOPICS, type Topic } from '../demos/quorum/state.ts';
+import { player } from './played.ts';
+import { linesOf } from './rounds.ts';
 
 const { start, step, goals } = quorumDemo;
 const play = (topic: Topic, ...actions: Action[]) => player({ ...quorumDemo, defaults: { topic } })(...actions);

@@ -2,10 +2,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { digestOf } from '../demos/kit/replay.js';
-import { decodeRun } from '../demos/kit/run.js';
-import { demoOf } from '../demos/player/scene.js';
-import { raftScene } from '../demos/raft/scene.js';
+import { digestOf } from '../demos/kit/replay.ts';
+import { decodeRun } from '../demos/kit/run.ts';
+import { demoOf } from '../demos/player/scene.ts';
+import { raftScene } from '../demos/raft/scene.ts';
 import {
   openPage,
   openParts,
@@ -16,7 +16,7 @@ import {
   textOf,
   visit,
   visitWithoutTime,
-} from './browser.js';
+} from './browser.ts';
 
 const demo = demoOf(raftScene);
 const PATH = 'demos/raft/index.html';

@@ -2,17 +2,17 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { pick, seededRandom } from '@dsys/core';
 import { replay } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { emptyHistory, line, record } from '../demos/kit/history.js';
-import { digestOf, Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { readAct, worldActions } from '../demos/player/acts.js';
-import { nextAutomaticEvent } from '../demos/player/automatic-events.js';
-import { actsOf, type Scenario } from '../demos/player/scenario.js';
-import { choices, demoOf, type SceneOptions, shownNodes } from '../demos/player/scene.js';
-import { offersOf } from '../demos/raft/members.js';
-import { statesOf } from '../demos/raft/narration.js';
-import { decisionsOf, leaderOf } from '../demos/raft/pending-decisions.js';
-import { releasesOf } from '../demos/raft/releases.js';
+import { emptyHistory, line, record } from '../demos/kit/history.ts';
+import { digestOf, Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { readAct, worldActions } from '../demos/player/acts.ts';
+import { nextAutomaticEvent } from '../demos/player/automatic-events.ts';
+import { actsOf, type Scenario } from '../demos/player/scenario.ts';
+import { choices, demoOf, type SceneOptions, shownNodes } from '../demos/player/scene.ts';
+import { offersOf } from '../demos/raft/members.ts';
+import { statesOf } from '../demos/raft/narration.ts';
+import { decisionsOf, leaderOf } from '../demos/raft/pending-decisions.ts';
+import { releasesOf } from '../demos/raft/releases.ts';
 import {
   applied,
   ask,
@@ -33,8 +33,8 @@ import {
   split,
   upgraded,
   votedTwice,
-} from '../demos/raft/scenarios.js';
-import { raftScene } from '../demos/raft/scene.js';
+} from '../demos/raft/scenarios.ts';
+import { raftScene } from '../demos/raft/scene.ts';
 
 const demo = demoOf(raftScene);
 

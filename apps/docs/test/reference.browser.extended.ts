@@ -3,10 +3,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { MAIN_EXPORTS } from '../build/main-exports.js';
-import { DOCS } from '../build/paths.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, visit } from './browser.js';
+import { MAIN_EXPORTS } from '../build/main-exports.ts';
+import { DOCS } from '../build/paths.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, visit } from './browser.ts';
 
 const SITE = join(DOCS, '.vitepress/dist');
 const htmlOf = (path) => readFileSync(join(SITE, path), 'utf8');

@@ -10,13 +10,13 @@ import {
   UnionType,
 } from 'typedoc';
 import { describe, expect, test } from 'vitest';
-import { withCodeLinks } from '../.vitepress/code-links.js';
-import { withoutDeclarations } from '../build/ambient-declarations.js';
-import { table } from '../build/comments.js';
-import { undocumentedCodes } from '../build/error-codes.js';
-import { exportKey, withOwnImports } from '../build/imports.js';
-import { highlighted } from '../build/listings.js';
-import { gatherFamilies } from '../build/method-families.js';
+import { withCodeLinks } from '../.vitepress/code-links.ts';
+import { withoutDeclarations } from '../build/ambient-declarations.ts';
+import { table } from '../build/comments.ts';
+import { undocumentedCodes } from '../build/error-codes.ts';
+import { exportKey, withOwnImports } from '../build/imports.ts';
+import { highlighted } from '../build/listings.ts';
+import { gatherFamilies } from '../build/method-families.ts';
 
 const urls = new Map([
   [exportKey('@dsys/raft/service', 'replicate'), 'raft/replicate.md'],

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { exampleGroups, examplePages } from '../build/example-pages.js';
-import { listing, readText } from '../build/page-files.js';
-import { entriesOf } from '../build/repository-files.js';
-import { sourcePages } from '../build/source-pages.js';
+import { exampleGroups, examplePages } from '../build/example-pages.ts';
+import { listing, readText } from '../build/page-files.ts';
+import { entriesOf } from '../build/repository-files.ts';
+import { sourcePages } from '../build/source-pages.ts';
 
 /** The overview, and code that several examples share. */
 const NOT_EXAMPLES = ['examples/index.md', 'examples/servers.md'];

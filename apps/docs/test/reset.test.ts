@@ -1,15 +1,15 @@
 /** Tests what Reset discards and what it keeps, without a page. */
 import { expect, test } from 'vitest';
 import { nextTick, shallowRef } from 'vue';
-import { bloomDemo } from '../demos/bloom/demo.js';
-import { cascadeDemo } from '../demos/cascade/demo.js';
-import { hllDemo } from '../demos/hll/demo.js';
-import { emptyHistory } from '../demos/kit/history.js';
-import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.js';
-import { type RunInPage, useRun } from '../demos/kit/use-run.js';
-import { useSelection } from '../demos/kit/use-selection.js';
-import { raftScene } from '../demos/raft/scene.js';
-import { mounted, playerOf } from './player-page.js';
+import { bloomDemo } from '../demos/bloom/demo.ts';
+import { cascadeDemo } from '../demos/cascade/demo.ts';
+import { hllDemo } from '../demos/hll/demo.ts';
+import { emptyHistory } from '../demos/kit/history.ts';
+import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { type RunInPage, useRun } from '../demos/kit/use-run.ts';
+import { useSelection } from '../demos/kit/use-selection.ts';
+import { raftScene } from '../demos/raft/scene.ts';
+import { mounted, playerOf } from './player-page.ts';
 
 const runOf = <O, A, S>(demo: Demo<O, A, S>): RunInPage<O, A, S> => mounted(() => useRun(shallowRef(demo)));
 

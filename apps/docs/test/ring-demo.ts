@@ -1,11 +1,11 @@
 /** The demo on its bundled keys, for tests. */
-import { accessLog } from '../demos/hashring/data/access-log.js';
-import { type HashRingDemo, hashRingDemo } from '../demos/hashring/demo.js';
-import type { Measure } from '../demos/hashring/report.js';
-import { KeySource } from '../demos/hashring/source.js';
-import { type Action, DEFAULTS, type Options, type State } from '../demos/hashring/state.js';
-import { emptyHistory, type History, record } from '../demos/kit/history.js';
-import { Replay } from '../demos/kit/replay.js';
+import { accessLog } from '../demos/hashring/data/access-log.ts';
+import { type HashRingDemo, hashRingDemo } from '../demos/hashring/demo.ts';
+import type { Measure } from '../demos/hashring/report.ts';
+import { KeySource } from '../demos/hashring/source.ts';
+import { type Action, DEFAULTS, type Options, type State } from '../demos/hashring/state.ts';
+import { emptyHistory, type History, record } from '../demos/kit/history.ts';
+import { Replay } from '../demos/kit/replay.ts';
 
 export const source: KeySource = new KeySource(accessLog(), 'log', false);
 export const measure: Measure = source.measure('path');

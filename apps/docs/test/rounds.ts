@@ -1,4 +1,4 @@
-import type { Round } from '../demos/replicas/rounds.js';
+import type { Round } from '../demos/replicas/rounds.ts';
 
 /** One line of text per round of messages. */
 export const linesOf = (rounds: readonly Round<unknown>[]): string[] =>

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { readAction, readOptions } from '../demos/hashring/state.js';
-import { emptyHistory, goTo, type History, record } from '../demos/kit/history.js';
-import { decodeRun, encodeRun, MAX_STEPS, type Run } from '../demos/kit/run.js';
+import { readAction, readOptions } from '../demos/hashring/state.ts';
+import { emptyHistory, goTo, type History, record } from '../demos/kit/history.ts';
+import { decodeRun, encodeRun, MAX_STEPS, type Run } from '../demos/kit/run.ts';
 
 const plain = {
   name: 'plain',

@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { transform } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { DOCS, ROOT } from '../build/paths.js';
-import { openPage, openSite, type Site, visit } from './browser.js';
+import { DOCS, ROOT } from '../build/paths.ts';
+import { openPage, openSite, type Site, visit } from './browser.ts';
 
 const SITE = join(DOCS, '.vitepress/dist');
 const MAIN_PACKAGES = ['transport', 'raft', 'paxos', 'pbft', 'hashring', 'bloom', 'cms', 'hll'];

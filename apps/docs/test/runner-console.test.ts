@@ -3,7 +3,7 @@ import { CountMinSketch } from '@dsys/cms';
 import { Ring } from '@dsys/hashring';
 import { HyperLogLog } from '@dsys/hll';
 import { afterEach, expect, test, vi } from 'vitest';
-import { captureConsole } from '../runner/worker/console.js';
+import { captureConsole } from '../runner/worker/console.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evaluate, lineOf } from '../runner/worker/evaluate.js';
+import { evaluate, lineOf } from '../runner/worker/evaluate.ts';
 
 const run = (code: string) => evaluate(code, () => ({ one: 1 }));
 

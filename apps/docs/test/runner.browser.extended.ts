@@ -3,10 +3,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { MAX_OUTPUT } from '../runner/messages.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, visit } from './browser.js';
-import { blocksOf, edit, resultOf } from './code-blocks.js';
+import { MAX_OUTPUT } from '../runner/messages.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, visit } from './browser.ts';
+import { blocksOf, edit, resultOf } from './code-blocks.ts';
 
 describeWith([CHROMIUM], 'running and editing a code block', () => {
   let site: Site;

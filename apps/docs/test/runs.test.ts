@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { digestOf, Replay } from '../demos/kit/replay.js';
-import { decodeRun, encodeRun } from '../demos/kit/run.js';
-import { demo } from './ring-demo.js';
+import { digestOf, Replay } from '../demos/kit/replay.ts';
+import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { demo } from './ring-demo.ts';
 
 interface Fixture {
   /** The part of the link after `#run=`. */

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { capDemo } from '../demos/cap/demo.js';
-import { cascadeDemo } from '../demos/cascade/demo.js';
-import { digestOf } from '../demos/kit/replay.js';
-import { type Demo, decodeRun } from '../demos/kit/run.js';
-import { quorumDemo } from '../demos/quorum/demo.js';
+import { capDemo } from '../demos/cap/demo.ts';
+import { cascadeDemo } from '../demos/cascade/demo.ts';
+import { digestOf } from '../demos/kit/replay.ts';
+import { type Demo, decodeRun } from '../demos/kit/run.ts';
+import { quorumDemo } from '../demos/quorum/demo.ts';
 
 const DEMOS = [capDemo, cascadeDemo, quorumDemo] as Demo<unknown, unknown, unknown>[];
 const folder = new URL('saved-runs/', import.meta.url);

@@ -1,9 +1,9 @@
 /** Ways to go through a scene of the player without a page. Each gives the stage at its end, and the sentences on the way. */
 import { expect, test } from 'vitest';
-import { rulesOf } from '../demos/player/rules.js';
-import { actsOf } from '../demos/player/scenario.js';
-import { choices, demoOf } from '../demos/player/scene.js';
-import { chosenBySeed } from '../demos/player/seed.js';
+import { rulesOf } from '../demos/player/rules.ts';
+import { actsOf } from '../demos/player/scenario.ts';
+import { choices, demoOf } from '../demos/player/scene.ts';
+import { chosenBySeed } from '../demos/player/seed.ts';
 
 /** Takes the acts that `next` gives, until it gives null. */
 function walk(scene, begin, next) {

@@ -1,7 +1,7 @@
 import MiniSearch from 'minisearch';
 import { expect, test } from 'vitest';
-import { indexOptions } from '../.vitepress/search/config.js';
-import { rank } from '../.vitepress/search/ranking.js';
+import { indexOptions } from '../.vitepress/search/config.ts';
+import { rank } from '../.vitepress/search/ranking.ts';
 
 const FILTER = '/reference/bloom/classes/BloomFilter.html';
 const TCP = '/reference/transport/tcp/functions/openTcp.html';

@@ -3,8 +3,8 @@ import { join, posix } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { DOCS } from '../build/paths.js';
-import { openPage, openSite, type Site, visit, type Watched } from './browser.js';
+import { DOCS } from '../build/paths.ts';
+import { openPage, openSite, type Site, visit, type Watched } from './browser.ts';
 
 /** Terms that practitioners search for, each with a pattern that an explanation of it must match. */
 const TERMS = {

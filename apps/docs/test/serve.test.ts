@@ -3,8 +3,8 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { placeholderPage } from '../build/placeholder.js';
-import { serve, serveNear } from '../build/serve.js';
+import { placeholderPage } from '../build/placeholder.ts';
+import { serve, serveNear } from '../build/serve.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-serve-'));
 writeFileSync(join(folder, 'index.html'), 'home');

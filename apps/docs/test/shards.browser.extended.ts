@@ -1,7 +1,7 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.js';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, pressPlay, type Site, textOf, visit, visitWithoutTime } from './browser.ts';
 
 const PATH = 'demos/shards/index.html';
 

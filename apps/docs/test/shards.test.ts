@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { recordTransfer } from '../demos/shards/recording.js';
-import { captionOf, FIRST_FRAME, rowsOf, type Stop, TIMEOUT_MS } from '../demos/shards/story.js';
+import { recordTransfer } from '../demos/shards/recording.ts';
+import { captionOf, FIRST_FRAME, rowsOf, type Stop, TIMEOUT_MS } from '../demos/shards/story.ts';
 
 /** Records a transfer, and checks what must hold wherever its caller stops. */
 async function record(stop: Stop) {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { CHROMIUM, shareBrowser } from '@dsys/machine-kit';
 import type { TestProject } from 'vitest/node';
-import { serve } from '../build/serve.js';
+import { serve } from '../build/serve.ts';
 
 const SITE: string = join(import.meta.dirname, '../.vitepress/dist');
 /** A path that it was not built for. */

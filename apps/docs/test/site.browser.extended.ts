@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { demos, guides } from '../.vitepress/pages.js';
-import { DOCS } from '../build/paths.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
+import { demos, guides } from '../.vitepress/pages.ts';
+import { DOCS } from '../build/paths.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 /** One guide per group, and those with figures. The other guides have the same kinds of content. */
 const GUIDES = guides().filter(

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { bloomDemo } from '../demos/bloom/demo.js';
-import { cmsDemo } from '../demos/cms/demo.js';
-import { Report } from '../demos/cms/report.js';
-import { explainDemo } from '../demos/explain/demo.js';
-import { accessLog } from '../demos/hashring/data/access-log.js';
-import { hllDemo } from '../demos/hll/demo.js';
-import { digestOf, Replay } from '../demos/kit/replay.js';
-import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.js';
+import { bloomDemo } from '../demos/bloom/demo.ts';
+import { cmsDemo } from '../demos/cms/demo.ts';
+import { Report } from '../demos/cms/report.ts';
+import { explainDemo } from '../demos/explain/demo.ts';
+import { accessLog } from '../demos/hashring/data/access-log.ts';
+import { hllDemo } from '../demos/hll/demo.ts';
+import { digestOf, Replay } from '../demos/kit/replay.ts';
+import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.ts';
 
 interface Fixture {
   readonly demo: 'bloom' | 'hll' | 'cms' | 'explain';

@@ -1,11 +1,11 @@
 /** The input of the sketch guides' widgets, and the claims that the guides make about their results. */
 import { BloomFilter } from '@dsys/bloom';
 import { expect, test } from 'vitest';
-import { ratesByHashCount, rateWith } from '../demos/bloom/rates.js';
-import { sampleRequests, wordCounts } from '../demos/cms/word-counts.js';
-import { hashBits, runsOf, smallSketch } from '../demos/hll/visitors.js';
-import { countedKeys } from '../demos/kit/counted-keys.js';
-import { countOf, shortened, wordsOf } from '../demos/widgets/input.js';
+import { ratesByHashCount, rateWith } from '../demos/bloom/rates.ts';
+import { sampleRequests, wordCounts } from '../demos/cms/word-counts.ts';
+import { hashBits, runsOf, smallSketch } from '../demos/hll/visitors.ts';
+import { countedKeys } from '../demos/kit/counted-keys.ts';
+import { countOf, shortened, wordsOf } from '../demos/widgets/input.ts';
 
 test.each(['2000', ' 2,000 ', '2 000', '2.000', '2_000'])('the count "%s" is read as 2000', (text) => {
   expect(countOf(text, 2_000)).toBe(2_000);

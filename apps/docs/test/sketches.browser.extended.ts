@@ -4,8 +4,8 @@ import { RedisHyperLogLog } from '@dsys/hll/redis';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { DEFAULTS } from '../demos/bloom/state.js';
-import { openPage, openSite, overflow, type Site, textOf, type Watched } from './browser.js';
+import { DEFAULTS } from '../demos/bloom/state.ts';
+import { openPage, openSite, overflow, type Site, textOf, type Watched } from './browser.ts';
 
 const REDIS = new URL('../../../packages/hll/test/vectors/redis/hll-n100.hyll', import.meta.url);
 const sentence = (page: Page): Promise<string> => textOf(page, '.kit-sentence');

@@ -1,6 +1,6 @@
 import { createMarkdownRenderer, disposeMdItInstance } from 'vitepress';
 import { expect, test } from 'vitest';
-import { stackedTables } from '../.vitepress/tables.js';
+import { stackedTables } from '../.vitepress/tables.ts';
 
 // VitePress caches one renderer per process, which other test files share.
 disposeMdItInstance();

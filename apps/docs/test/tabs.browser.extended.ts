@@ -1,7 +1,7 @@
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.js';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 describeWith([CHROMIUM], 'the transport demo in a browser', () => {
   let site: Site;

@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { codeOf } from '../demos/tabs/code.js';
-import { deliveryDemo as demo, outcomeOf, type State } from '../demos/tabs/delivery.js';
+import { codeOf } from '../demos/tabs/code.ts';
+import { deliveryDemo as demo, outcomeOf, type State } from '../demos/tabs/delivery.ts';
 
 const play = (actions: string): State => actions.split(' ').map(demo.readAction).reduce(demo.step, demo.start(null));
 

@@ -1,14 +1,14 @@
 /** The guided tours, played on a fake clock. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { multiPaxosScene } from '../demos/multi-paxos/scene.js';
-import { slotTable } from '../demos/multi-paxos/slots.js';
-import { paxosScene } from '../demos/paxos/scene.js';
-import { demoOf, shownNodes } from '../demos/player/scene.js';
-import { firstToFire } from '../demos/player/timers.js';
-import { movesOf } from '../demos/player/tour.js';
-import { logTable } from '../demos/raft/logs.js';
-import { raftScene } from '../demos/raft/scene.js';
-import { playerOf } from './player-page.js';
+import { multiPaxosScene } from '../demos/multi-paxos/scene.ts';
+import { slotTable } from '../demos/multi-paxos/slots.ts';
+import { paxosScene } from '../demos/paxos/scene.ts';
+import { demoOf, shownNodes } from '../demos/player/scene.ts';
+import { firstToFire } from '../demos/player/timers.ts';
+import { movesOf } from '../demos/player/tour.ts';
+import { logTable } from '../demos/raft/logs.ts';
+import { raftScene } from '../demos/raft/scene.ts';
+import { playerOf } from './player-page.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

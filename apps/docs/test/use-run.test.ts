@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { createSSRApp, shallowRef } from 'vue';
 import { renderToString } from 'vue/server-renderer';
-import { type CheckRun, checkDemo } from '../demos/check/demo.js';
-import { type ExplainRun, explainDemo } from '../demos/explain/demo.js';
-import { SAMPLES } from '../demos/explain/samples.js';
-import { generalsDemo } from '../demos/generals/demo.js';
-import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.js';
-import { type RunInPage, useRun } from '../demos/kit/use-run.js';
+import { type CheckRun, checkDemo } from '../demos/check/demo.ts';
+import { type ExplainRun, explainDemo } from '../demos/explain/demo.ts';
+import { SAMPLES } from '../demos/explain/samples.ts';
+import { generalsDemo } from '../demos/generals/demo.ts';
+import { type Demo, decodeRun, encodeRun } from '../demos/kit/run.ts';
+import { type RunInPage, useRun } from '../demos/kit/use-run.ts';
 
 /** A demo's run as a page has it. */
 async function runOf<O, A, S>(demo: Demo<O, A, S>): Promise<RunInPage<O, A, S>> {

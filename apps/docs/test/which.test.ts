@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ANSWERS, FIRST, pathOf, QUESTIONS } from '../demos/which/choose.js';
+import { ANSWERS, FIRST, pathOf, QUESTIONS } from '../demos/which/choose.ts';
 
 const root = new URL('../../../', import.meta.url);
 const at = (path: string) => new URL(path, root);

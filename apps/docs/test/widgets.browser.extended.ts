@@ -5,11 +5,11 @@ import { gzipSync } from 'node:zlib';
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import type { Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { guides } from '../.vitepress/pages.js';
-import { DOCS } from '../build/paths.js';
-import { WIDGETS } from '../demos/widgets/registry.js';
-import { axe } from './axe.js';
-import { openPage, openSite, overflow, type Site, visit, visitWithoutTime } from './browser.js';
+import { guides } from '../.vitepress/pages.ts';
+import { DOCS } from '../build/paths.ts';
+import { WIDGETS } from '../demos/widgets/registry.ts';
+import { axe } from './axe.ts';
+import { openPage, openSite, overflow, type Site, visit, visitWithoutTime } from './browser.ts';
 
 const MAX_FIRST_LOAD_BYTES = 305_000;
 const SCREEN_HEIGHT = 800;

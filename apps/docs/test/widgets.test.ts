@@ -1,18 +1,18 @@
 /** The Markdown syntax of widgets, and the scripts whose captions are fixed text. */
 import { createMarkdownRenderer, disposeMdItInstance } from 'vitepress';
 import { describe, expect, test } from 'vitest';
-import { guideWidgets } from '../.vitepress/widgets.js';
-import { DOCS } from '../build/paths.js';
-import { multiPaxosScene } from '../demos/multi-paxos/scene.js';
-import { SCRIPTS as MULTI_PAXOS } from '../demos/multi-paxos/scripts.js';
-import { slotTable } from '../demos/multi-paxos/slots.js';
-import { paxosScene } from '../demos/paxos/scene.js';
-import { SCRIPTS as PAXOS } from '../demos/paxos/scripts.js';
-import { runScript } from '../demos/player/script.js';
-import { logTable } from '../demos/raft/logs.js';
-import { raftScene } from '../demos/raft/scene.js';
-import { TOPICS } from '../demos/raft/scripts.js';
-import { runSeed } from '../demos/simulation/run-seed.js';
+import { guideWidgets } from '../.vitepress/widgets.ts';
+import { DOCS } from '../build/paths.ts';
+import { multiPaxosScene } from '../demos/multi-paxos/scene.ts';
+import { SCRIPTS as MULTI_PAXOS } from '../demos/multi-paxos/scripts.ts';
+import { slotTable } from '../demos/multi-paxos/slots.ts';
+import { paxosScene } from '../demos/paxos/scene.ts';
+import { SCRIPTS as PAXOS } from '../demos/paxos/scripts.ts';
+import { runScript } from '../demos/player/script.ts';
+import { logTable } from '../demos/raft/logs.ts';
+import { raftScene } from '../demos/raft/scene.ts';
+import { TOPICS } from '../demos/raft/scripts.ts';
+import { runSeed } from '../demos/simulation/run-seed.ts';
 
 // VitePress caches one renderer, which test files in the same worker would share.
 disposeMdItInstance();

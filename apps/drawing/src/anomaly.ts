@@ -1,8 +1,8 @@
 /** Draws a transaction anomaly as a column of transactions, which fits a phone. The last edge of a cycle returns to the top. */
 import type { Anomaly, Dependency, ListOperation, Transaction } from '@dsys/check';
-import { shortened, valueText } from './labels.js';
-import type { Section } from './page.js';
-import { type Shape, shape } from './shape.js';
+import { shortened, valueText } from './labels.ts';
+import type { Section } from './page.ts';
+import { type Shape, shape } from './shape.ts';
 
 const WIDTH = 330;
 const MARGIN = 14;

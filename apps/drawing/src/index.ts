@@ -6,16 +6,16 @@
  * `docs/decisions/0021-drawing.md` has the reasons.
  */
 
-export { anomalySection, anomalyText } from './anomaly.js';
-export { callText, listed, valueText } from './labels.js';
-export { htmlPage, type Section } from './page.js';
-export { PALETTE } from './palette.js';
-export { moments, type Pictured, type Placed, pictureOf, verdictSentence } from './picture.js';
-export { HistoryReader, type ReadHistory } from './reading/history-reader.js';
-export type { FileEvent } from './reading/jepsen.js';
-export { type Arrow, type Diagram, type Down, type Row, type SequenceOptions, sequenceShape } from './sequence.js';
-export { type Attribute, escaped, type Shape, shape, shapeText } from './shape.js';
-export { SEQUENCE_CSS, TIME_LINE_CSS } from './style.js';
+export { anomalySection, anomalyText } from './anomaly.ts';
+export { callText, listed, valueText } from './labels.ts';
+export { htmlPage, type Section } from './page.ts';
+export { PALETTE } from './palette.ts';
+export { moments, type Pictured, type Placed, pictureOf, verdictSentence } from './picture.ts';
+export { HistoryReader, type ReadHistory } from './reading/history-reader.ts';
+export type { FileEvent } from './reading/jepsen.ts';
+export { type Arrow, type Diagram, type Down, type Row, type SequenceOptions, sequenceShape } from './sequence.ts';
+export { type Attribute, escaped, type Shape, shape, shapeText } from './shape.ts';
+export { SEQUENCE_CSS, TIME_LINE_CSS } from './style.ts';
 export {
   type Bar,
   type Copy,
@@ -28,5 +28,5 @@ export {
   type TimeLineLayout,
   type Tone,
   timeLineShape,
-} from './time-line.js';
-export { diagramOfTrace, type TraceDiagram, type TracedEvent } from './trace.js';
+} from './time-line.ts';
+export { diagramOfTrace, type TraceDiagram, type TracedEvent } from './trace.ts';

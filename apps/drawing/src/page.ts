@@ -1,7 +1,7 @@
 /** Builds a self-contained HTML page. Its content security policy forbids network requests. */
-import { paletteCss } from './palette.js';
-import { escaped, type Shape, shapeText } from './shape.js';
-import { ANOMALY_CSS, SEQUENCE_CSS, TIME_LINE_CSS } from './style.js';
+import { paletteCss } from './palette.ts';
+import { escaped, type Shape, shapeText } from './shape.ts';
+import { ANOMALY_CSS, SEQUENCE_CSS, TIME_LINE_CSS } from './style.ts';
 
 /** One section of the page. */
 export interface Section {

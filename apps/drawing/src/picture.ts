@@ -1,7 +1,7 @@
 /** Converts operations and a verdict into a timeline and a summary. */
 import type { Model, Operation, Verdict } from '@dsys/check';
-import { callText, listed, valueText } from './labels.js';
-import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.js';
+import { callText, listed, valueText } from './labels.ts';
+import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.ts';
 
 /** An operation with its place in the picture. */
 export interface Placed {

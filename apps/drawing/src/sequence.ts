@@ -6,7 +6,7 @@
  *         1      ●──req──╮              n1 sends
  *         2              ╰►●            n2 receives
  */
-import { type Shape, shape } from './shape.js';
+import { type Shape, shape } from './shape.ts';
 
 /** One row, and the event in it. */
 export interface Row {

@@ -6,7 +6,7 @@
  *     client 2        ├────────②───┤            read → 1
  *        state ──────①─────────②──────────
  */
-import { type Shape, shape } from './shape.js';
+import { type Shape, shape } from './shape.ts';
 
 /** The visual style of an operation. */
 export type Tone =

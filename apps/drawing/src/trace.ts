@@ -1,5 +1,5 @@
 /** Converts trace events into a space-time diagram. */
-import type { Arrow, Diagram, Down, Row } from './sequence.js';
+import type { Arrow, Diagram, Down, Row } from './sequence.ts';
 
 /** An event as `@dsys/sim` writes it in its traces. */
 export interface TracedEvent {

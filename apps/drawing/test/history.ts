@@ -1,6 +1,6 @@
 /** Small histories, placed as they are. */
 import { type HistoryEvent, linearizable, type Model, operationsOf, type Verdict } from '@dsys/check';
-import { type Pictured, pictureOf, type TimeLine } from '../src/index.js';
+import { type Pictured, pictureOf, type TimeLine } from '../src/index.ts';
 
 export const event = (process: number, type: HistoryEvent['type'], f: string, value?: unknown, key?: string) => ({
   process,

@@ -1,7 +1,7 @@
 import { keyValue, lock, queue, register } from '@dsys/check';
 import { describe, expect, test } from 'vitest';
-import { callText, moments, valueText, verdictSentence } from '../src/index.js';
-import { drawn, event, pictured } from './history.js';
+import { callText, moments, valueText, verdictSentence } from '../src/index.ts';
+import { drawn, event, pictured } from './history.ts';
 
 const stale = [
   event(1, 'invoke', 'write', 1),

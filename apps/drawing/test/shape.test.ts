@@ -10,8 +10,8 @@ import {
   shape,
   shapeText,
   timeLineShape,
-} from '../src/index.js';
-import { drawn, event } from './history.js';
+} from '../src/index.ts';
+import { drawn, event } from './history.ts';
 
 const hostile = '<script>alert("1")</script>&\u0000';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagramOfTrace, type TracedEvent } from '../src/index.js';
+import { diagramOfTrace, type TracedEvent } from '../src/index.ts';
 
 const event = (node: string, type: string, more: Partial<TracedEvent> = {}): TracedEvent => ({
   at: 1_500,

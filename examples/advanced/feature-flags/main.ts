@@ -9,7 +9,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../http-kv/free-ports.js';
+import { freePorts } from '../http-kv/free-ports.ts';
 
 const PROGRAM = fileURLToPath(new URL('node.ts', import.meta.url));
 const ids = ['n1', 'n2', 'n3'];

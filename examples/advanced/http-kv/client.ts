@@ -3,7 +3,7 @@
  * deduplicated.
  */
 import { type ClientOptions, openClient } from '@dsys/core/clients';
-import { type Command, decode, encode } from './store.js';
+import { type Command, decode, encode } from './store.ts';
 
 /** Long enough for several elections, because waiting is preferable to an unknown outcome. */
 const TIMEOUT_MS = 60_000;

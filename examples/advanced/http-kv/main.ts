@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Client } from './client.js';
-import { freePorts } from './free-ports.js';
+import { Client } from './client.ts';
+import { freePorts } from './free-ports.ts';
 
 const PROGRAM = fileURLToPath(new URL('node.ts', import.meta.url));
 const ids = ['n1', 'n2', 'n3'];

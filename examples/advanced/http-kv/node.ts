@@ -22,11 +22,11 @@ import { withBufferedSnapshots } from '@dsys/core';
 import { withSessions } from '@dsys/core/sessions';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
-import { endingOf } from './orderly-end.js';
-import { PROTOCOLS } from './protocols.js';
-import { clientUrl, hostAndPort } from './reached-at.js';
-import { clientsFace } from './service.js';
-import { Store } from './store.js';
+import { endingOf } from './orderly-end.ts';
+import { PROTOCOLS } from './protocols.ts';
+import { clientUrl, hostAndPort } from './reached-at.ts';
+import { clientsFace } from './service.ts';
+import { Store } from './store.ts';
 
 const { positionals, values } = parseArgs({ allowPositionals: true, options: { protocol: { type: 'string' } } });
 const [how, id, folder, ...nodes] = positionals as ['bootstrap' | 'join' | 'restart', ...string[]];

@@ -3,7 +3,7 @@
  * container's address, and clients use a published port under yet another host name.
  */
 import { isLocalAddress } from '@dsys/raft';
-import type { Node } from './protocols.js';
+import type { Node } from './protocols.ts';
 
 /** `10.0.0.1:7001` or `[::1]:7001`. */
 export function hostAndPort(address: string): { readonly host: string; readonly port: number } {

@@ -14,8 +14,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
 import { type ClientHandler, createClientHandler } from '@dsys/core/clients';
 import { isLocalAddress } from '@dsys/raft';
-import type { Node } from './protocols.js';
-import { type Command, decode, encode, type Store } from './store.js';
+import type { Node } from './protocols.ts';
+import { type Command, decode, encode, type Store } from './store.ts';
 
 const MAX_BODY_BYTES = 1000;
 const BYTES = 'application/octet-stream';

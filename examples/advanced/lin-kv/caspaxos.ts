@@ -2,10 +2,10 @@
 import { decodeCommand, encodeCommand, encodeResult } from '@dsys/core/sessions';
 import type { CasTarget } from '@dsys/paxos';
 import type { CasRegister } from '@dsys/paxos/driver';
-import { answerOf, applyOnce, type Command, valueIn } from './register.js';
-import type { Found, Parts, Proposed, Protocol, Service } from './service.js';
-import { startNode } from './start.js';
-import { decodeOperation, encodeOperation } from './store.js';
+import { answerOf, applyOnce, type Command, valueIn } from './register.ts';
+import type { Found, Parts, Proposed, Protocol, Service } from './service.ts';
+import { startNode } from './start.ts';
+import { decodeOperation, encodeOperation } from './store.ts';
 
 /** The key of the session counter. Client keys are prefixed with `k`, so they cannot collide with it. */
 const SESSIONS = 'sessions';

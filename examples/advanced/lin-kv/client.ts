@@ -11,9 +11,9 @@
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClientSession, decodeResult as decodeSessionResult, encodeCommand } from '@dsys/raft';
-import { Connection, type Reply } from './connection.js';
-import type { Credentials } from './port.js';
-import { decodeResult, encodeOperation, type Operation, type Result } from './store.js';
+import { Connection, type Reply } from './connection.ts';
+import type { Credentials } from './port.ts';
+import { decodeResult, encodeOperation, type Operation, type Result } from './store.ts';
 
 export interface ClientOptions {
   /** Client address (`host:port`) of each node, by ID. */

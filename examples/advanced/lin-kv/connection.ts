@@ -4,8 +4,8 @@
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect as connectTls } from 'node:tls';
-import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Question } from './frames.js';
-import { type Credentials, pem } from './port.js';
+import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Question } from './frames.ts';
+import { type Credentials, pem } from './port.ts';
 
 export interface ConnectionOptions {
   /** The node's ID, which its certificate must contain. */

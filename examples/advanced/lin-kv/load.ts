@@ -4,8 +4,8 @@
  *
  *     npx tsx advanced/lin-kv/load.ts put 64 5 n1=localhost:8101,n2=localhost:8102,n3=localhost:8103
  */
-import { Client } from './client.js';
-import { addresses } from './options.js';
+import { Client } from './client.ts';
+import { addresses } from './options.ts';
 
 const [what, callers, seconds, nodes] = process.argv.slice(2) as [string, string, string, string];
 const client = new Client({ nodes: Object.fromEntries(addresses('nodes', nodes)) });

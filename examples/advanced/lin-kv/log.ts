@@ -2,9 +2,9 @@
 import { withSessions } from '@dsys/core/sessions';
 import type { MultiPaxosNode } from '@dsys/paxos/driver';
 import type { RaftNode } from '@dsys/raft/driver';
-import type { Found, Parts, Proposed, Service } from './service.js';
-import { startNode } from './start.js';
-import { Store } from './store.js';
+import type { Found, Parts, Proposed, Service } from './service.ts';
+import { startNode } from './start.ts';
+import { Store } from './store.ts';
 
 /** Starts a node of this kind. */
 export async function startLog(Node: typeof RaftNode | typeof MultiPaxosNode, parts: Parts): Promise<Service> {

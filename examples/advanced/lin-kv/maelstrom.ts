@@ -13,9 +13,9 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { LineTransport, type Message, say } from './lines.js';
-import type { Protocol, Service } from './service.js';
-import { decodeResult, encodeOperation, type Operation, type Result } from './store.js';
+import { LineTransport, type Message, say } from './lines.ts';
+import type { Protocol, Service } from './service.ts';
+import { decodeResult, encodeOperation, type Operation, type Result } from './store.ts';
 
 /** Total request timeout, forwarding timeout, and pause between attempts, in ms. */
 const TRY_MS = 2000;

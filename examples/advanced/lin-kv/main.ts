@@ -4,9 +4,9 @@
  *     npx tsx advanced/lin-kv/main.ts --help                                      over TCP: README.md starts three
  *     maelstrom test -w lin-kv --bin lin-kv.sh --node-count 3 …          without options but --protocol, under Maelstrom
  */
-import { serveLines } from './maelstrom.js';
-import { HELP, readOptions } from './options.js';
-import { startTcpNode, type TcpNodeOptions } from './tcp.js';
+import { serveLines } from './maelstrom.ts';
+import { HELP, readOptions } from './options.ts';
+import { startTcpNode, type TcpNodeOptions } from './tcp.ts';
 
 const options = optionsOrEnd();
 if ('start' in options) serveLines(options, process.env['NODE_DATA_DIR']);

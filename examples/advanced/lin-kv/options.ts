@@ -1,9 +1,9 @@
 /** Command-line options. */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { PROTOCOLS } from './protocols.js';
-import type { Protocol } from './service.js';
-import type { TcpNodeOptions } from './tcp.js';
+import { PROTOCOLS } from './protocols.ts';
+import type { Protocol } from './service.ts';
+import type { TcpNodeOptions } from './tcp.ts';
 
 export const HELP = `A linearizable register per key, replicated by Raft, Multi-Paxos or CASPaxos.
 

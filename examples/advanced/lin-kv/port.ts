@@ -13,9 +13,9 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { isDecodeError } from '@dsys/codec';
 import { decodeCommand } from '@dsys/core/sessions';
-import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Question } from './frames.js';
-import type { Proposed, Refusal, Service } from './service.js';
-import { decodeOperation } from './store.js';
+import { ANSWERS, type Answer, FrameReader, FrameWriter, QUESTIONS, type Question } from './frames.ts';
+import type { Proposed, Refusal, Service } from './service.ts';
+import { decodeOperation } from './store.ts';
 
 /** PEM certificate, private key, and the CA certificate for both nodes and clients. */
 export interface Credentials {

@@ -1,5 +1,5 @@
-import { startLog } from './log.js';
-import type { Protocol } from './service.js';
+import { startLog } from './log.ts';
+import type { Protocol } from './service.ts';
 
 /** Replication with Raft. */
 export const raft: Protocol = {

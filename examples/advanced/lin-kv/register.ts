@@ -27,7 +27,7 @@ import {
   newValueOf,
   type Result,
   resultOf,
-} from './store.js';
+} from './store.ts';
 
 /** A session command whose payload is an operation. */
 export type Command = Extract<SessionCommand, { type: 'command' }>;

@@ -1,4 +1,4 @@
-import type { Parts } from './service.js';
+import type { Parts } from './service.ts';
 
 /** A node class with separate methods for the first start and for restarts. */
 interface Kind<Node, Options> {

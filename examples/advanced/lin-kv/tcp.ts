@@ -3,8 +3,8 @@ import type { Server } from 'node:net';
 import type { Transport } from '@dsys/transport';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
-import { type Credentials, openPort } from './port.js';
-import type { Protocol, Service } from './service.js';
+import { type Credentials, openPort } from './port.ts';
+import type { Protocol, Service } from './service.ts';
 
 export interface TcpNodeOptions {
   readonly protocol: Protocol;

@@ -11,7 +11,7 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import type { PingMessage, Saved } from './core.js';
+import type { PingMessage, Saved } from './core.ts';
 
 const VERSION = 1;
 const TYPES = ['ask', 'vote', 'ping', 'pong'] as const;

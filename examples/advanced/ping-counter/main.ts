@@ -13,8 +13,8 @@ import { Driver } from '@dsys/core/driver';
 import { memoryNetwork, type Transport } from '@dsys/transport';
 import { openTcp } from '@dsys/transport/tcp';
 import { MemoryDisk, openMemory } from '@dsys/wal';
-import { freePorts } from '../http-kv/free-ports.js';
-import { PING_DEFAULTS, type PingWords, pingCounter } from './protocol.js';
+import { freePorts } from '../http-kv/free-ports.ts';
+import { PING_DEFAULTS, type PingWords, pingCounter } from './protocol.ts';
 
 type Join = (id: string, boot: number) => Transport | Promise<Transport>;
 

@@ -3,10 +3,10 @@ import { outOfRange } from '@dsys/codec';
 import type { Protocol, Recovered, Recovery, Rename } from '@dsys/core';
 import { seededRandom, split } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { decodeMessage, decodeSaved, encodeMessage, encodeSaved } from './bytes.js';
-import { PingCounter, type PingMessage, type PingOptions, type PingWords, type Saved } from './core.js';
+import { decodeMessage, decodeSaved, encodeMessage, encodeSaved } from './bytes.ts';
+import { PingCounter, type PingMessage, type PingOptions, type PingWords, type Saved } from './core.ts';
 
-export type { PingMessage, PingOptions, PingState, PingWords } from './core.js';
+export type { PingMessage, PingOptions, PingState, PingWords } from './core.ts';
 
 /** Default options for three nodes. */
 export const PING_DEFAULTS: PingOptions = { nodes: ['n1', 'n2', 'n3'], timeoutMs: 150, spreadMs: 150, seed: 1 };

@@ -5,8 +5,8 @@
 import type { CoreOf, Protocol } from '@dsys/core';
 import { intercept, unwrapCore } from '@dsys/core/testing';
 import type { Machine, Monitor, SimulateOptions, System, TraceFormatters } from '@dsys/sim';
-import { PingCounter } from './core.js';
-import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from './protocol.js';
+import { PingCounter } from './core.ts';
+import { PING_DEFAULTS, type PingOptions, type PingWords, pingCounter } from './protocol.ts';
 
 /** Creates the system. `spreadMs: 0` makes timeouts deterministic, for model checking and scripted tests. */
 export function pingSystem(

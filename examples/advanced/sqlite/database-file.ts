@@ -7,8 +7,8 @@
 import { close, openSync, read } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { promisify } from 'node:util';
-import { refuseNondeterminism } from './determinism.js';
-import type { Row, Value } from './sqlite.js';
+import { refuseNondeterminism } from './determinism.ts';
+import type { Row, Value } from './sqlite.ts';
 
 const CHUNK_BYTES = 2 ** 20;
 /** SQLite's default (https://sqlite.org/c3ref/wal_autocheckpoint.html). */

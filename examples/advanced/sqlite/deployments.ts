@@ -1,5 +1,5 @@
 /** A replicated record of the code that each member last started with, which reveals members that differ. */
-import type { Sql } from './state-machine.js';
+import type { Sql } from './state-machine.ts';
 
 export interface Deployment {
   readonly id: string;

@@ -3,7 +3,7 @@
  * Redefining the functions, unlike searching the SQL text, also covers defaults, triggers and bound parameters.
  */
 import { DatabaseSync } from 'node:sqlite';
-import type { Value } from './sqlite.js';
+import type { Value } from './sqlite.ts';
 
 const RANDOM_OR_CLOCK = ['random', 'randomblob', 'current_date', 'current_time', 'current_timestamp'];
 const CONNECTION_HISTORY = ['changes', 'total_changes', 'last_insert_rowid'];

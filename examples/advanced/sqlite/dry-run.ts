@@ -5,9 +5,9 @@
  * RAISE(ROLLBACK) and ON CONFLICT ROLLBACK end the transaction (https://sqlite.org/lang_conflict.html). If the operation
  * catches that error, each further statement would commit by itself.
  */
-import type { DatabaseFile } from './database-file.js';
-import { resultCodeOf, SQLITE_ERROR } from './sqlite.js';
-import type { Sql } from './state-machine.js';
+import type { DatabaseFile } from './database-file.ts';
+import { resultCodeOf, SQLITE_ERROR } from './sqlite.ts';
+import type { Sql } from './state-machine.ts';
 
 const ENDED =
   'It continued after SQLite had rolled back its transaction. Use RAISE(ABORT) in place of RAISE(ROLLBACK), and ABORT ' +

@@ -1,10 +1,10 @@
 /** The HTTP API. It validates each request before it reaches the log, where it could no longer be refused. */
 import { NotApplied, OutcomeUnknown } from '@dsys/raft/service';
 import Fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify';
-import type { Order } from './orders.js';
-import { isDatabaseFailure } from './sqlite.js';
-import type { Result } from './state-machine.js';
-import type { Store } from './store.js';
+import type { Order } from './orders.ts';
+import { isDatabaseFailure } from './sqlite.ts';
+import type { Result } from './state-machine.ts';
+import type { Store } from './store.ts';
 
 const MAX_BODY_BYTES = 16_384;
 const RECEIVE_TIMEOUT_MS = 10_000;

@@ -2,8 +2,8 @@
  * Runs each numbered migration once. Its log entry contains the SQL, so a member applies it even if its code is older.
  * The table `_migrations` records what has run.
  */
-import { collapseSpaces } from './deployments.js';
-import type { Sql } from './state-machine.js';
+import { collapseSpaces } from './deployments.ts';
+import type { Sql } from './state-machine.ts';
 
 /** SQL scripts by number, starting at 1. */
 export type Migrations = Readonly<Record<number, string>>;

@@ -2,8 +2,8 @@
  * The application: its schema, migrations, operations and queries. Every member runs every operation, and runs it again when it
  * replays its log. So the SQL is fixed, and times and IDs arrive as arguments.
  */
-import type { Migrations } from './migrator.js';
-import type { Sql } from './state-machine.js';
+import type { Migrations } from './migrator.ts';
+import type { Sql } from './state-machine.ts';
 
 export interface Order {
   readonly id: string;

@@ -11,11 +11,11 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { types } from 'node:util';
 import type { Entry, StateMachine } from '@dsys/core';
-import { DatabaseFile } from './database-file.js';
-import { DEPLOYMENT_TABLES, type Deployment, recordDeployment } from './deployments.js';
-import { runInTransaction } from './dry-run.js';
-import { type Command, decode, decodeCommand, encode, encodeCommand } from './log-format.js';
-import { type Migration, migrate } from './migrator.js';
+import { DatabaseFile } from './database-file.ts';
+import { DEPLOYMENT_TABLES, type Deployment, recordDeployment } from './deployments.ts';
+import { runInTransaction } from './dry-run.ts';
+import { type Command, decode, decodeCommand, encode, encodeCommand } from './log-format.ts';
+import { type Migration, migrate } from './migrator.ts';
 import {
   isDatabaseFailure,
   type Row,
@@ -25,8 +25,8 @@ import {
   SQLITE_ERROR,
   SQLITE_VERSION,
   type Value,
-} from './sqlite.js';
-import { runScript, runStatement } from './statements.js';
+} from './sqlite.ts';
+import { runScript, runStatement } from './statements.ts';
 
 /** Runs one statement with a constant text, and returns its rows. */
 export type Sql = (text: string, ...parameters: Value[]) => Row[];

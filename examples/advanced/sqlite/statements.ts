@@ -4,8 +4,8 @@
  * SQLite compiles only the first statement of a text, and the driver drops the rest without an error
  * (https://sqlite.org/c3ref/prepare.html). The statement's `sourceSQL` shows where it ended.
  */
-import type { DatabaseFile } from './database-file.js';
-import type { Row, Value } from './sqlite.js';
+import type { DatabaseFile } from './database-file.ts';
+import type { Row, Value } from './sqlite.ts';
 
 /** Spaces, comments and empty statements at the start of a text. */
 const FILLER = /^(?:[\s;]|--[^\n]*|\/\*.*?(?:\*\/|$))*/s;

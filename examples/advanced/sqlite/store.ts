@@ -1,10 +1,10 @@
 /** The typed writes and reads of one member, with a bound on the calls that may wait for the cluster. */
 import { type CustomService, NotApplied, type ServiceCallOptions } from '@dsys/core/service';
-import { type Deployment, readDeployments } from './deployments.js';
-import { decode } from './log-format.js';
-import type { Migration } from './migrator.js';
-import { type operations, queries } from './orders.js';
-import { MIGRATE, type Outcome, RECORD_DEPLOYMENT, type Result, type SqliteMachine } from './state-machine.js';
+import { type Deployment, readDeployments } from './deployments.ts';
+import { decode } from './log-format.ts';
+import type { Migration } from './migrator.ts';
+import { type operations, queries } from './orders.ts';
+import { MIGRATE, type Outcome, RECORD_DEPLOYMENT, type Result, type SqliteMachine } from './state-machine.ts';
 
 type Operations = typeof operations;
 

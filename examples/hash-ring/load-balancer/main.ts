@@ -7,10 +7,10 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { Pool as Connections } from 'undici';
-import { churn, failover } from '../../servers/churn.js';
-import { ServerProcess } from '../../servers/server-process.js';
-import { createProxy } from './proxy.js';
-import { openRouter } from './router.js';
+import { churn, failover } from '../../servers/churn.ts';
+import { ServerProcess } from '../../servers/server-process.ts';
+import { createProxy } from './proxy.ts';
+import { openRouter } from './router.ts';
 
 const router = openRouter([], { failover });
 const proxy = createProxy(router);

@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Ring, type RingDialect } from '@dsys/hashring';
-import { describe, describeKey, type Layout, type Server, serversOf } from './layout.js';
-import { moveTo, type Progress, printWarnings } from './move.js';
-import { RedisStore } from './redis-store.js';
-import { RUN_AS_COPIER } from './rights.js';
-import { Router } from './router.js';
-import { acceptLoss, initRing } from './setup.js';
+import { describe, describeKey, type Layout, type Server, serversOf } from './layout.ts';
+import { moveTo, type Progress, printWarnings } from './move.ts';
+import { RedisStore } from './redis-store.ts';
+import { RUN_AS_COPIER } from './rights.ts';
+import { Router } from './router.ts';
+import { acceptLoss, initRing } from './setup.ts';
 
 // Edit these three if your ring has options or a dialect, or if your servers need `tls` or `db`.
 const ringOf = (servers: Server[]) => Ring.of(servers);

@@ -7,11 +7,11 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Ring } from '@dsys/hashring';
 import { Redis } from 'ioredis';
-import { startRedis } from '../../servers/server-process.js';
-import { ShardedClient } from './client.js';
-import { moveTo } from './move.js';
-import { RedisStore } from './redis-store.js';
-import { initRing } from './setup.js';
+import { startRedis } from '../../servers/server-process.ts';
+import { ShardedClient } from './client.ts';
+import { moveTo } from './move.ts';
+import { RedisStore } from './redis-store.ts';
+import { initRing } from './setup.ts';
 
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [20_000, 200_000];
 const VALUE = 'x'.repeat(100);

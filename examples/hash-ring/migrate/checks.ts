@@ -1,8 +1,8 @@
 /** The checks before a move. A move cannot be aborted, so whatever would stall it or lose data is refused here. */
 import { diff, type Ring } from '@dsys/hashring';
-import { refuse, ShardError, SKIP_SAVE } from './errors.js';
-import { describe, describeAddress, describeKey, type Server } from './layout.js';
-import type { Router } from './router.js';
+import { refuse, ShardError, SKIP_SAVE } from './errors.ts';
+import { describe, describeAddress, describeKey, type Server } from './layout.ts';
+import type { Router } from './router.ts';
 
 export async function checkServers(router: Router, servers: readonly Server[]): Promise<void> {
   const byBootId = new Map<string, Server>();

@@ -8,11 +8,11 @@
  * 2. The new owner runs no command on the key until it has imported that value, or its absence, and marked the key.
  * 3. A marked key is never imported again, so a late copy cannot undo a write, a deletion or an expiry.
  */
-import { ShardError } from './errors.js';
-import { type Layout, oldOwnerOf } from './layout.js';
-import { type ConnectOptions, Outdated, Router } from './router.js';
-import { checkCursor, isScan, parseCursor, withEpoch } from './scan-cursor.js';
-import { type Argument, type Reply, UNMARKED } from './store.js';
+import { ShardError } from './errors.ts';
+import { type Layout, oldOwnerOf } from './layout.ts';
+import { type ConnectOptions, Outdated, Router } from './router.ts';
+import { checkCursor, isScan, parseCursor, withEpoch } from './scan-cursor.ts';
+import { type Argument, type Reply, UNMARKED } from './store.ts';
 
 export class ShardedClient {
   private readonly router: Router;

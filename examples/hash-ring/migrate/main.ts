@@ -4,12 +4,12 @@
  *     npx tsx hash-ring/migrate/main.ts
  */
 import { Ring } from '@dsys/hashring';
-import { startRedis } from '../../servers/server-process.js';
-import { ShardedClient } from './client.js';
-import type { Server } from './layout.js';
-import { moveTo } from './move.js';
-import { RedisStore } from './redis-store.js';
-import { initRing } from './setup.js';
+import { startRedis } from '../../servers/server-process.ts';
+import { ShardedClient } from './client.ts';
+import type { Server } from './layout.ts';
+import { moveTo } from './move.ts';
+import { RedisStore } from './redis-store.ts';
+import { initRing } from './setup.ts';
 
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `visits:${i}`);
 

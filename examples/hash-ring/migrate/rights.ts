@@ -3,10 +3,10 @@
  * right that only a move needs, or may not exist on a new server.
  */
 import type { Ring } from '@dsys/hashring';
-import { refuse, SKIP_SAVE } from './errors.js';
-import { describe, describeKey, type Server } from './layout.js';
-import type { Router } from './router.js';
-import type { AccessControl, UserDefinition } from './store.js';
+import { refuse, SKIP_SAVE } from './errors.ts';
+import { describe, describeKey, type Server } from './layout.ts';
+import type { Router } from './router.ts';
+import type { AccessControl, UserDefinition } from './store.ts';
 
 /** The service's users, each with the servers on which it must work. */
 export type Users = ReadonlyMap<string, readonly Server[]>;

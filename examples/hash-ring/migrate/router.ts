@@ -1,6 +1,6 @@
 /** Tracks the newest layout, and sends fenced calls. Clients and copiers are both built on it. */
 import type { Ring, RingDialect } from '@dsys/hashring';
-import { ShardError } from './errors.js';
+import { ShardError } from './errors.ts';
 import {
   describe,
   describeKey,
@@ -12,9 +12,9 @@ import {
   restoreLayout,
   type Server,
   serversOf,
-} from './layout.js';
-import { askSeeds } from './seeds.js';
-import { type LayoutRecord, type Store, WrongFence } from './store.js';
+} from './layout.ts';
+import { askSeeds } from './seeds.ts';
+import { type LayoutRecord, type Store, WrongFence } from './store.ts';
 
 export interface ConnectOptions {
   /** Addresses of some servers of the ring. One of them must be reachable at the start. */

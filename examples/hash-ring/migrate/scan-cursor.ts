@@ -5,9 +5,9 @@
  * The epoch is stored above the server's cursor, which is below the size of its table. The result is still a decimal
  * number, and until the first move it is the server's own, which plain clients can continue.
  */
-import { ShardError } from './errors.js';
-import { describeKey, type Layout, oldOwnerOf } from './layout.js';
-import type { Argument, Reply } from './store.js';
+import { ShardError } from './errors.ts';
+import { describeKey, type Layout, oldOwnerOf } from './layout.ts';
+import type { Argument, Reply } from './store.ts';
 
 const EPOCH_UNIT = 2n ** 40n;
 

@@ -1,7 +1,7 @@
 /** Finds out which ring a process belongs to. A seed may be down, or may have been removed and reused for another ring. */
-import { ShardError } from './errors.js';
-import { parseRecord } from './layout.js';
-import type { LayoutRecord, Store } from './store.js';
+import { ShardError } from './errors.ts';
+import { parseRecord } from './layout.ts';
+import type { LayoutRecord, Store } from './store.ts';
 
 /** Resolves as soon as a majority of the seeds name one ring. Otherwise, all seeds that have a layout must agree. */
 export async function askSeeds(seeds: readonly string[], storeOf: (address: string) => Store): Promise<LayoutRecord[]> {

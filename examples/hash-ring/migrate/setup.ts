@@ -1,11 +1,11 @@
 /** The two operations that give a server a layout outside a move. An operator runs them; a starting process never does. */
 import type { Ring } from '@dsys/hashring';
-import { checkCommands, checkKeys, checkServers, checkSkipSave, findSaveWarnings } from './checks.js';
-import { ShardError } from './errors.js';
-import { describe, firstLayout, recordOf, type Server, serversOf } from './layout.js';
-import { type MoveOptions, reportWarnings } from './move.js';
-import { type ConnectOptions, Router } from './router.js';
-import type { LayoutRecord } from './store.js';
+import { checkCommands, checkKeys, checkServers, checkSkipSave, findSaveWarnings } from './checks.ts';
+import { ShardError } from './errors.ts';
+import { describe, firstLayout, recordOf, type Server, serversOf } from './layout.ts';
+import { type MoveOptions, reportWarnings } from './move.ts';
+import { type ConnectOptions, Router } from './router.ts';
+import type { LayoutRecord } from './store.ts';
 
 /**
  * Records the ring that the keys follow today. It changes no other key, so plain ring clients can keep running. It can be

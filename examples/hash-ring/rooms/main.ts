@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connectKv } from '@dsys/kv/etcd-client';
-import { freePorts } from '../../advanced/http-kv/free-ports.js';
+import { freePorts } from '../../advanced/http-kv/free-ports.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4'];
 const ROOMS = Array.from({ length: 32 }, (_, i) => `room-${i}`);

@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Kv, openKv } from '@dsys/kv';
 import { connectKv } from '@dsys/kv/etcd-client';
 import { serveEtcd } from '@dsys/kv/etcd-server';
-import { hostRooms } from './rooms.js';
+import { hostRooms } from './rooms.ts';
 
 const ROOMS = Array.from({ length: 32 }, (_, i) => `room-${i}`);
 const MAX_MESSAGE_BYTES = 4096;

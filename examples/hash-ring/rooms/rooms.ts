@@ -1,7 +1,7 @@
 /** Keeps each chat room in the memory of one instance, and tells the others where to find it. */
 import type { Kv } from '@dsys/kv';
 import { type DistributeOptions, distribute } from '@dsys/kv/distribute';
-import { loadRoom, type Room } from './room.js';
+import { loadRoom, type Room } from './room.ts';
 
 export async function hostRooms(kv: Kv, options: DistributeOptions) {
   const rooms = new Map<string, Room>();

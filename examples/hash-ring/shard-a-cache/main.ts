@@ -3,9 +3,9 @@
  *
  *     npx tsx hash-ring/shard-a-cache/main.ts [--seconds 60] [--no-failover]
  */
-import { churn, failover } from '../../servers/churn.js';
-import { startRedis } from '../../servers/server-process.js';
-import { openCache } from './cache.js';
+import { churn, failover } from '../../servers/churn.ts';
+import { startRedis } from '../../servers/server-process.ts';
+import { openCache } from './cache.ts';
 
 const cache = openCache([], { failover });
 /** In a service, a record's version comes from the database, a session or a URL. */

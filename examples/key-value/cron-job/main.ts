@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../../advanced/http-kv/free-ports.js';
+import { freePorts } from '../../advanced/http-kv/free-ports.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 const ports = await freePorts(ids.length);

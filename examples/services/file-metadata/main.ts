@@ -1,7 +1,7 @@
 /** Runs the metadata service in an in-memory cluster, and crashes its leader. `node.ts` runs it in production. */
 import { CommandFailed } from '@dsys/raft/service';
 import { testCluster } from '@dsys/raft/service-testing';
-import { metadata } from './metadata.js';
+import { metadata } from './metadata.ts';
 
 const cluster = await testCluster({ ...metadata, strict: true });
 const { call, query } = await cluster.connect();

@@ -1,6 +1,6 @@
 /** One member of the metadata service. Its environment is the same on every start. */
 import { replicate, StartupFailed } from '@dsys/raft/service';
-import { metadata } from './metadata.js';
+import { metadata } from './metadata.ts';
 
 const { NODE_ID, MEMBERS = '', DATA_DIR, CLUSTER_SECRET, CLIENT_SECRET, ADD_MEMBER } = process.env;
 const members = Object.fromEntries(MEMBERS.split(',').map((member) => member.trim().split('=')));

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../advanced/http-kv/free-ports.js';
+import { freePorts } from '../../advanced/http-kv/free-ports.ts';
 
 export const IDS = ['n1', 'n2', 'n3'];
 

@@ -6,9 +6,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@dsys/raft/service';
-import { IDS, processCluster } from './cluster.js';
-import { release1 } from './release-1.js';
-import { release2 } from './release-2.js';
+import { IDS, processCluster } from './cluster.ts';
+import { release1 } from './release-1.ts';
+import { release2 } from './release-2.ts';
 
 const cluster = await processCluster(fileURLToPath(new URL('node.ts', import.meta.url)));
 const where = { name: 'orders', members: cluster.members };

@@ -1,8 +1,8 @@
 /** One member: `node.ts RELEASE ID DIRECTORY MEMBERS ADMIN_ADDRESS`. A real program would import only its own release. */
 import { replicate } from '@dsys/raft/service';
-import { release1 } from './release-1.js';
-import { release2 } from './release-2.js';
-import { release3 } from './release-3.js';
+import { release1 } from './release-1.ts';
+import { release2 } from './release-2.ts';
+import { release3 } from './release-3.ts';
 
 const [release, id, dir = '', members = '{}', admin = ''] = process.argv.slice(2);
 const options = { name: 'orders', id, dir, members: JSON.parse(members), admin, activation: 'manual' } as const;

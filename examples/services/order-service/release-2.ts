@@ -1,6 +1,6 @@
 /** Release 2: an order has a currency. This changes the type of the state and the arguments of `place`. */
 import { defineService } from '@dsys/raft/service';
-import { release1 } from './release-1.js';
+import { release1 } from './release-1.ts';
 
 export interface Order {
   readonly cents: number;

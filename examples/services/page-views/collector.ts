@@ -1,7 +1,7 @@
 /** A collector adds page views to its own sketches, and merges them into the service on request. */
 import { NotApplied, type ServiceCalls } from '@dsys/core/service';
 import { requestReply, type Transport } from '@dsys/transport';
-import { type analytics, emptySketches, mergeInto } from './analytics.js';
+import { type analytics, emptySketches, mergeInto } from './analytics.ts';
 
 export interface PageView {
   readonly page: string;

@@ -4,8 +4,8 @@ import * as paxos from '@dsys/paxos/service';
 import * as pbft from '@dsys/pbft/service';
 import * as raft from '@dsys/raft/service';
 import { openTcp } from '@dsys/transport/tcp';
-import { analytics } from './analytics.js';
-import { type AnalyticsClient, accept } from './collector.js';
+import { analytics } from './analytics.ts';
+import { type AnalyticsClient, accept } from './collector.ts';
 
 export interface Deployment {
   readonly protocol: 'raft' | 'paxos' | 'pbft';

@@ -8,11 +8,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { COLLECTORS } from './collector.js';
-import { connectAs, openIngestion } from './deployment.js';
-import { Processes, prepare } from './processes.js';
-import { Router } from './router.js';
-import { PAGES, SUBSCRIBERS, Traffic } from './traffic.js';
+import { COLLECTORS } from './collector.ts';
+import { connectAs, openIngestion } from './deployment.ts';
+import { Processes, prepare } from './processes.ts';
+import { Router } from './router.ts';
+import { PAGES, SUBSCRIBERS, Traffic } from './traffic.ts';
 
 const { protocol } = parseArgs({ options: { protocol: { type: 'string', default: 'raft' } } }).values;
 if (protocol !== 'raft' && protocol !== 'paxos' && protocol !== 'pbft')

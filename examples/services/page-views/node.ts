@@ -1,6 +1,6 @@
 /** One member or collector. Its arguments are its ID, and the deployment as JSON. */
-import { COLLECTORS, startCollector } from './collector.js';
-import { connectAs, type Deployment, openIngestion, startMember } from './deployment.js';
+import { COLLECTORS, startCollector } from './collector.ts';
+import { connectAs, type Deployment, openIngestion, startMember } from './deployment.ts';
 
 const id = process.argv[2]!;
 const deployment: Deployment = JSON.parse(process.argv[3]!);

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { freePorts } from '../../advanced/http-kv/free-ports.js';
-import { COLLECTORS } from './collector.js';
-import type { Deployment } from './deployment.js';
+import { freePorts } from '../../advanced/http-kv/free-ports.ts';
+import { COLLECTORS } from './collector.ts';
+import type { Deployment } from './deployment.ts';
 
 const CLIENTS = ['router', ...COLLECTORS];
 

@@ -1,7 +1,7 @@
 /** Routes each page view to the collector that owns its page on a hash ring. */
 import { Ring } from '@dsys/hashring';
 import { type RequestReply, requestReply, type Transport } from '@dsys/transport';
-import { COLLECTORS, type CollectorRequest, type PageView } from './collector.js';
+import { COLLECTORS, type CollectorRequest, type PageView } from './collector.ts';
 
 export class Router {
   private readonly ring = Ring.of(COLLECTORS);

@@ -1,7 +1,7 @@
 /** Synthetic page views, and their exact counts to compare the estimates with. */
 import { nextUint32, seededRandom } from '@dsys/codec/random';
-import type { analytics } from './analytics.js';
-import type { PageView } from './collector.js';
+import type { analytics } from './analytics.ts';
+import type { PageView } from './collector.ts';
 
 export type Report = ReturnType<typeof analytics.queries.report>;
 

@@ -6,8 +6,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { connectSharded } from '@dsys/raft/shards';
-import { bank } from './bank.js';
-import { startShards } from './cluster.js';
+import { bank } from './bank.ts';
+import { startShards } from './cluster.ts';
 
 const { processes, shards } = await startShards(fileURLToPath(new URL('node.ts', import.meta.url)));
 try {

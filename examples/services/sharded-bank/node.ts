@@ -1,6 +1,6 @@
 /** One member of one shard. Its argument is JSON with the options `shards`, `shard`, `id`, `dir` and `listen`. */
 import { replicateShard } from '@dsys/raft/shards';
-import { bank } from './bank.js';
+import { bank } from './bank.ts';
 
 const member = await replicateShard(bank, { name: 'bank', ...JSON.parse(process.argv[2]!) });
 process.once('SIGTERM', () => void member.close());

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@dsys/pbft/service';
-import { freePorts } from '../../advanced/http-kv/free-ports.js';
-import type { ledger } from './ledger.js';
+import { freePorts } from '../../advanced/http-kv/free-ports.ts';
+import type { ledger } from './ledger.ts';
 
 const PROGRAM = fileURLToPath(new URL('node.ts', import.meta.url));
 /** The command that `npx --no -- dsys` runs. */

@@ -4,7 +4,7 @@
  *     npx tsx services/shared-ledger/node.ts cluster.json n1
  */
 import { replicate } from '@dsys/pbft/service';
-import { accept, ledger } from './ledger.js';
+import { accept, ledger } from './ledger.ts';
 
 const [cluster, dir] = process.argv.slice(2) as [string, string];
 const member = await replicate({ ...ledger, accept, cluster, dir });

@@ -1,8 +1,8 @@
 /** Runs the ticket service in an in-memory cluster on virtual time. `node.ts` runs it in production. */
 import { ManualClock } from '@dsys/core/driver';
 import { testCluster } from '@dsys/raft/service-testing';
-import { sendConfirmations } from './outbox.js';
-import { tickets } from './tickets.js';
+import { sendConfirmations } from './outbox.ts';
+import { tickets } from './tickets.ts';
 
 const clock = new ManualClock(Date.now());
 const cluster = await testCluster({ ...tickets, clock, strict: true });

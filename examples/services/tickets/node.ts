@@ -1,7 +1,7 @@
 /** One member of the ticket service. It posts each confirmation to `RECEIVER_URL`. */
 import { replicate } from '@dsys/raft/service';
-import { sendConfirmations } from './outbox.js';
-import { tickets } from './tickets.js';
+import { sendConfirmations } from './outbox.ts';
+import { tickets } from './tickets.ts';
 
 const SEND_TIMEOUT_MS = 10_000;
 

@@ -1,7 +1,7 @@
 /** Delivers the confirmations in the outbox at least once. Every member runs it, and the leader does the work. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Service } from '@dsys/raft/service';
-import type { Order, tickets } from './tickets.js';
+import type { Order, tickets } from './tickets.ts';
 
 type Tickets = Service<typeof tickets.state, typeof tickets.commands, typeof tickets.queries, unknown>;
 

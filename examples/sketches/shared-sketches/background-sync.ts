@@ -1,6 +1,6 @@
 /** Runs the syncs of a recipe, and ensures that all instances use the same options. */
 import type { Redis } from 'ioredis';
-import { chained } from './chained.js';
+import { chained } from './chained.ts';
 
 export const SYNC_MS = 5_000;
 export const STOP_TIMEOUT_MS = 5_000;

@@ -2,9 +2,9 @@
 import { inspect } from 'node:util';
 import { RotatingBloomFilter, type RotatingOptions } from '@dsys/bloom';
 import type { Redis } from 'ioredis';
-import { SYNC_MS, startSyncing } from './background-sync.js';
-import { periodClock } from './period-clock.js';
-import { shareSketch } from './shared-sketch.js';
+import { SYNC_MS, startSyncing } from './background-sync.ts';
+import { periodClock } from './period-clock.ts';
+import { shareSketch } from './shared-sketch.ts';
 
 /** Resolves once the IDs that were shared before have been loaded, and then syncs in the background. */
 export async function deduplicate(redis: Redis, name: string, periodMs: number, size: RotatingOptions) {

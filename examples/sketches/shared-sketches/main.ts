@@ -8,9 +8,9 @@ import { BloomFilter } from '@dsys/bloom';
 import { CountMinSketch } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';
 import { Redis } from 'ioredis';
-import { startRedis } from '../../servers/server-process.js';
-import { deduplicate } from './deduplicate.js';
-import { shareSketch } from './shared-sketch.js';
+import { startRedis } from '../../servers/server-process.ts';
+import { deduplicate } from './deduplicate.ts';
+import { shareSketch } from './shared-sketch.ts';
 
 const server = await startRedis();
 

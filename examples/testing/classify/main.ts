@@ -4,7 +4,7 @@
  *     npx tsx testing/classify/main.ts
  */
 import { type Classification, classify } from '@dsys/theorems';
-import { multiPaxosStore, quorumStore, raftStore } from './stores.js';
+import { multiPaxosStore, quorumStore, raftStore } from './stores.ts';
 
 const print = (name: string, { cap, pacelc, readMs, writeMs }: Classification): void =>
   console.log(

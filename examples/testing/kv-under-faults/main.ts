@@ -6,7 +6,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { cluster, type NodeOptions, randomFaults } from '@dsys/chaos';
-import { isolateEach, testReads } from './reads.js';
+import { isolateEach, testReads } from './reads.ts';
 
 const reports = process.argv[2];
 const program = fileURLToPath(new URL('node.ts', import.meta.url));

@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { replayService, type SimulationResult, shrinkService, simulateService } from '@dsys/sim';
-import { PATIENCE_MS } from './service.js';
-import { leaseLock } from './system.js';
+import { PATIENCE_MS } from './service.ts';
+import { leaseLock } from './system.ts';
 
 const { values } = parseArgs({
   options: { seeds: { type: 'string', default: '20' }, help: { type: 'boolean', short: 'h' } },

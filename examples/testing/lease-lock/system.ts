@@ -1,6 +1,6 @@
 /** The simulation definition of the service: nodes, workload and invariants. */
 import type { ServiceInvariant, ServiceSystem, SimulateOptions } from '@dsys/sim';
-import { PATIENCE_MS, startServer, Worker } from './service.js';
+import { PATIENCE_MS, startServer, Worker } from './service.ts';
 
 type Service = Worker | null;
 

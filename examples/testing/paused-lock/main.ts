@@ -5,7 +5,7 @@
  *     npx tsx testing/paused-lock/main.ts [FOLDER FOR REPORTS]
  */
 import { fileURLToPath } from 'node:url';
-import { testLock } from './scenario.js';
+import { testLock } from './scenario.ts';
 
 const reports = process.argv[2];
 const service = [process.execPath, ...process.execArgv, fileURLToPath(new URL('node.ts', import.meta.url))];

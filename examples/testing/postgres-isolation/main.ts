@@ -3,7 +3,7 @@
  *
  *     npx tsx testing/postgres-isolation/main.ts [FOLDER FOR REPORTS]
  */
-import { startPostgres, testIsolation } from './postgres.js';
+import { startPostgres, testIsolation } from './postgres.ts';
 
 const reports = process.argv[2];
 const system = await startPostgres();

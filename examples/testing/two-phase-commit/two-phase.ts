@@ -2,7 +2,7 @@
  * Two-phase commit with presumed abort: the coordinator reports any transaction that it has no record of as aborted.
  */
 import type { Monitor, System } from '@dsys/sim';
-import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
+import { type Effect, type Plain, type PlainWords, systemOf } from './plain.ts';
 
 const PARTICIPANTS = ['p1', 'p2'];
 const RETRY_MS = 100;

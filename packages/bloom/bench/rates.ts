@@ -4,10 +4,10 @@
  *     tsx bench/rates.ts [--huge]
  */
 import { randomFillSync } from 'node:crypto';
-import { BloomFilter } from '../src/filter/bloom-filter.js';
-import { realRate } from '../src/filter/rate-check.js';
-import { type BloomLayout, planBloomFilter } from '../src/filter/sizing.js';
-import { isIn } from '../src/layouts/dispatch.js';
+import { BloomFilter } from '../src/filter/bloom-filter.ts';
+import { realRate } from '../src/filter/rate-check.ts';
+import { type BloomLayout, planBloomFilter } from '../src/filter/sizing.ts';
+import { isIn } from '../src/layouts/dispatch.ts';
 
 const random = new Int32Array(2 ** 14);
 

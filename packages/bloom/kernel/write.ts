@@ -1,4 +1,4 @@
 /** `pnpm kernel`. */
-import { kernel } from './kernel.js';
+import { kernel } from './kernel.ts';
 
 kernel.write();

@@ -1,8 +1,8 @@
 /** Extends `accuracy.test.ts` with more and larger filters, and prints the measurements. */
 import { describe, expect, test } from 'vitest';
-import { ScalableBloomFilter } from '../src/index.js';
-import { measuredRate } from './accuracy.js';
-import { randomHashes, scale } from './support.js';
+import { ScalableBloomFilter } from '../src/index.ts';
+import { measuredRate } from './accuracy.ts';
+import { randomHashes, scale } from './support.ts';
 
 describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) => {
   test.each([

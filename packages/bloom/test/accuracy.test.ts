@@ -1,8 +1,8 @@
 /** Rates within 3 sigma of theory, by fixed seeds; `accuracy.long.ts` has more of it. */
 import { describe, expect, test } from 'vitest';
-import { BloomFilter } from '../src/index.js';
-import { measuredRate } from './accuracy.js';
-import { randomHashes } from './support.js';
+import { BloomFilter } from '../src/index.ts';
+import { measuredRate } from './accuracy.ts';
+import { randomHashes } from './support.ts';
 
 describe.each(['split-block', 'classic'] as const)('the rate of %s', (layout) => {
   test.each([

@@ -1,6 +1,6 @@
 /** Compares measured false positive rates with the theory in `filter/sizing.ts`, summed over filters with different keys. */
-import { BloomFilter, type ItemOptions, planBloomFilter } from '../src/index.js';
-import { randomHashes } from './support.js';
+import { BloomFilter, type ItemOptions, planBloomFilter } from '../src/index.ts';
+import { randomHashes } from './support.ts';
 
 /** A measurement. `sigmas` is its deviation from theory, in standard deviations. */
 export interface Measured {

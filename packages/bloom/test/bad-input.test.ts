@@ -7,7 +7,7 @@ import {
   planBloomFilter,
   RotatingBloomFilter,
   ScalableBloomFilter,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const items = { expected: 100, falsePositiveRate: 0.01 };
 

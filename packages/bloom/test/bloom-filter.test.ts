@@ -2,10 +2,10 @@ import { hash, xxh64 } from '@dsys/hash';
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { multiplyHigh } from '../src/arithmetic/multiply-high.js';
-import { BloomFilter, type BloomLayout } from '../src/index.js';
-import { BloomFilter as LeanFilter } from '../src/lean.js';
-import { anyKey, holds, keysOf } from './support.js';
+import { multiplyHigh } from '../src/arithmetic/multiply-high.ts';
+import { BloomFilter, type BloomLayout } from '../src/index.ts';
+import { BloomFilter as LeanFilter } from '../src/lean.ts';
+import { anyKey, holds, keysOf } from './support.ts';
 
 const LAYOUTS: BloomLayout[] = ['split-block', 'classic'];
 const made = (

@@ -1,9 +1,9 @@
 import { DecodeError, openEnvelope, peekEnvelope, sealEnvelope } from '@dsys/codec';
 import { codecLaws, insideEnvelope } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { BloomFilter } from '../src/index.js';
-import { kinds } from './samples.js';
-import { fileOf, jsonOf, keysOf } from './support.js';
+import { BloomFilter } from '../src/index.ts';
+import { kinds } from './samples.ts';
+import { fileOf, jsonOf, keysOf } from './support.ts';
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RotatingBloomFilter, ScalableBloomFilter } from '../src/index.js';
+import { RotatingBloomFilter, ScalableBloomFilter } from '../src/index.ts';
 
 test('clones of rotating and scalable filters have the keys of the original, and are independent', () => {
   const rate = { falsePositiveRate: 0.01 };

@@ -4,8 +4,8 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BloomFilter } from '../src/index.js';
-import { BloomFilter as Lean } from '../src/lean.js';
+import { BloomFilter } from '../src/index.ts';
+import { BloomFilter as Lean } from '../src/lean.ts';
 
 const PLAN = { expected: 600, falsePositiveRate: 0.01 } as const;
 const fill = <F extends Lean>(filter: F, from: number, to: number): F => {

@@ -1,7 +1,7 @@
 /** A fuse filter's table is fullest just before it grows, so construction is most likely to fail there. */
 import { expect, test } from 'vitest';
-import { segmentsFor } from '../src/binary-fuse/peeling.js';
-import { BinaryFuseFilter } from '../src/index.js';
+import { segmentsFor } from '../src/binary-fuse/peeling.ts';
+import { BinaryFuseFilter } from '../src/index.ts';
 
 const MAX_KEYS = 1_000_000;
 const MAX_LOOKUPS = 5_000;

@@ -2,9 +2,9 @@ import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { segmentsFor } from '../src/binary-fuse/peeling.js';
-import { BinaryFuseFilter } from '../src/index.js';
-import { anyKey, fileOf, holds, jsonOf, keysOf, randomHashes } from './support.js';
+import { segmentsFor } from '../src/binary-fuse/peeling.ts';
+import { BinaryFuseFilter } from '../src/index.ts';
+import { anyKey, fileOf, holds, jsonOf, keysOf, randomHashes } from './support.ts';
 
 interface Truth {
   n: number;

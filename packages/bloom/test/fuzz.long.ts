@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { fuzz } from './fuzz.js';
-import { scale } from './support.js';
+import { fuzz } from './fuzz.ts';
+import { scale } from './support.ts';
 
 test('a million fuzzed inputs cause no crash, hang or excessive allocation', () => {
   const before = process.memoryUsage().arrayBuffers;

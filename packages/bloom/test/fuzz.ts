@@ -4,11 +4,11 @@
  */
 import { isDecodeError, openEnvelope, sealEnvelope } from '@dsys/codec';
 import { Random } from '@dsys/codec/testing';
-import { GuavaBloomFilter } from '../src/compat/guava/index.js';
-import { findParquetBloomFilters, readParquetBloomFilter } from '../src/compat/parquet/index.js';
-import { RedisBloomFilter } from '../src/compat/redisbloom/index.js';
-import { kinds, withPeriods } from './samples.js';
-import { fileOf } from './support.js';
+import { GuavaBloomFilter } from '../src/compat/guava/index.ts';
+import { findParquetBloomFilters, readParquetBloomFilter } from '../src/compat/parquet/index.ts';
+import { RedisBloomFilter } from '../src/compat/redisbloom/index.ts';
+import { kinds, withPeriods } from './samples.ts';
+import { fileOf } from './support.ts';
 
 interface Target {
   readonly name: string;

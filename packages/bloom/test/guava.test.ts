@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { GuavaBloomFilter, guavaKey } from '../src/compat/guava/index.js';
-import { fileOf, jsonOf, keysOf } from './support.js';
+import { GuavaBloomFilter, guavaKey } from '../src/compat/guava/index.ts';
+import { fileOf, jsonOf, keysOf } from './support.ts';
 
 interface Truth {
   name: string;

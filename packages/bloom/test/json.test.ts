@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { GuavaBloomFilter } from '../src/compat/guava/index.js';
-import { RedisBloomFilter } from '../src/compat/redisbloom/index.js';
+import { GuavaBloomFilter } from '../src/compat/guava/index.ts';
+import { RedisBloomFilter } from '../src/compat/redisbloom/index.ts';
 import {
   BinaryFuseFilter,
   BloomFilter,
   CountingBloomFilter,
   RotatingBloomFilter,
   ScalableBloomFilter,
-} from '../src/index.js';
-import * as lean from '../src/lean.js';
+} from '../src/index.ts';
+import * as lean from '../src/lean.ts';
 
 interface Sketch {
   add(key: string): unknown;

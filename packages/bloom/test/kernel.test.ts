@@ -2,10 +2,10 @@ import { hash } from '@dsys/hash';
 import { type KeyBatch, packKeys, withHashKernel } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { BloomFilter } from '../src/index.js';
-import { KERNEL } from '../src/layouts/kernel.bytes.js';
-import { insertBySimd } from '../src/layouts/kernel.js';
-import { holds, keysOf, randomHashes } from './support.js';
+import { BloomFilter } from '../src/index.ts';
+import { KERNEL } from '../src/layouts/kernel.bytes.ts';
+import { insertBySimd } from '../src/layouts/kernel.ts';
+import { holds, keysOf, randomHashes } from './support.ts';
 
 /** The part of WebAssembly that is missing from Node's types. */
 interface ModuleClass {
@@ -152,7 +152,7 @@ describe('where there is no SIMD', () => {
     ['since the page forbids compiling', { Module: forbidden, Instance: forbidden }],
   ])('%s, TypeScript sets the bits', async (_, WebAssembly) => {
     vi.resetModules();
-    const { BloomFilter: Fresh } = await import('../src/index.js');
+    const { BloomFilter: Fresh } = await import('../src/index.ts');
     vi.stubGlobal('WebAssembly', WebAssembly);
     const filter = Fresh.create({ layout: 'split-block', bitCount: 256 * 50 });
     expect(filter.addMany(keysOf(3000))).toBe(3000);

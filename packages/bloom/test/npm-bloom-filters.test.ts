@@ -1,8 +1,8 @@
 /** Compares with npm `bloom-filters` itself, which is a development dependency. */
 import { CountingBloomFilter, PartitionedBloomFilter, BloomFilter as Theirs } from 'bloom-filters';
 import { describe, expect, test } from 'vitest';
-import { NpmBloomFilter, type NpmBloomFilterJson } from '../src/compat/npm-bloom-filters/index.js';
-import { keysOf } from './support.js';
+import { NpmBloomFilter, type NpmBloomFilterJson } from '../src/compat/npm-bloom-filters/index.ts';
+import { keysOf } from './support.ts';
 
 const longer = Array.from({ length: 100 }, (_, i) => 'größe-'.repeat(i) + i);
 const keys = [...keysOf(300), ...longer, 'é', '日本語', '😀', 'x'.repeat(5000)];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BloomFilter, planBloomFilter } from '../src/index.js';
+import { BloomFilter, planBloomFilter } from '../src/index.ts';
 
 test("another library's name for an option throws with our name", () => {
   expect(() => BloomFilter.forItems({ expected: 10, fpp: 0.1 })).toThrow('Did you mean "falsePositiveRate"?');

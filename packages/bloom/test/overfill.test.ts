@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test, vi } from 'vitest';
-import { BloomFilter, RotatingBloomFilter, ScalableBloomFilter } from '../src/index.js';
-import { BloomFilter as Lean } from '../src/lean.js';
+import { BloomFilter, RotatingBloomFilter, ScalableBloomFilter } from '../src/index.ts';
+import { BloomFilter as Lean } from '../src/lean.ts';
 
 const FULL = expect.objectContaining({ code: 'filter-full' });
 const keys = (count, prefix = 'key') => Array.from({ length: count }, (_, i) => `${prefix}:${i}`);

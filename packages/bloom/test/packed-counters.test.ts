@@ -1,8 +1,8 @@
 /** The counting filter's scans of whole words, compared with arithmetic on single counters. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type CounterBits, CountingBloomFilter } from '../src/index.js';
-import { holds } from './support.js';
+import { type CounterBits, CountingBloomFilter } from '../src/index.ts';
+import { holds } from './support.ts';
 
 describe.each([4, 8] as CounterBits[])('with counters of %i bits', (counterBits) => {
   const max = 2 ** counterBits - 1;

@@ -8,9 +8,9 @@ import {
   parquetKey,
   readParquetBloomFilter,
   writeParquetBloomFilter,
-} from '../src/compat/parquet/index.js';
-import { BloomFilter } from '../src/index.js';
-import { fileOf, jsonOf, keysOf, OTHERS, othersFile } from './support.js';
+} from '../src/compat/parquet/index.ts';
+import { BloomFilter } from '../src/index.ts';
+import { fileOf, jsonOf, keysOf, OTHERS, othersFile } from './support.ts';
 
 const duckdb = fileOf('vectors/parquet/duckdb-bloom.parquet');
 const truth = jsonOf('vectors/parquet/duckdb-bloom.json') as {

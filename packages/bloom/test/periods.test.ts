@@ -2,9 +2,9 @@ import { peekEnvelope } from '@dsys/codec';
 import { codecLaws, insideEnvelope } from '@dsys/codec/testing';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RotatingBloomFilter } from '../src/index.js';
-import { withPeriods } from './samples.js';
-import { fileOf, holds, keysOf } from './support.js';
+import { RotatingBloomFilter } from '../src/index.ts';
+import { withPeriods } from './samples.ts';
+import { fileOf, holds, keysOf } from './support.ts';
 
 function filterAt(period: number | undefined, ...keys: string[]): RotatingBloomFilter {
   const filter = RotatingBloomFilter.forItems({ expected: 100, falsePositiveRate: 1e-5, generations: 3 });

@@ -1,11 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { realRate } from '../src/filter/rate-check.js';
-import { planBloomFilter } from '../src/filter/sizing.js';
+import { realRate } from '../src/filter/rate-check.ts';
+import { planBloomFilter } from '../src/filter/sizing.ts';
 
 /** Loads the package again, because it warns only once. */
 async function load() {
   vi.resetModules();
-  return { ...(await import('../src/index.js')), warn: vi.spyOn(console, 'warn').mockImplementation(() => {}) };
+  return { ...(await import('../src/index.ts')), warn: vi.spyOn(console, 'warn').mockImplementation(() => {}) };
 }
 
 afterEach(() => vi.restoreAllMocks());

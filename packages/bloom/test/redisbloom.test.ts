@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type RedisBloomChunk, RedisBloomFilter } from '../src/compat/redisbloom/index.js';
-import { fileOf, jsonOf, keysOf } from './support.js';
+import { type RedisBloomChunk, RedisBloomFilter } from '../src/compat/redisbloom/index.ts';
+import { fileOf, jsonOf, keysOf } from './support.ts';
 
 const [truth] = (
   jsonOf('vectors/redis/redisbloom.json') as {

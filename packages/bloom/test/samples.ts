@@ -5,8 +5,8 @@ import {
   CountingBloomFilter,
   RotatingBloomFilter,
   ScalableBloomFilter,
-} from '../src/index.js';
-import { keysOf } from './support.js';
+} from '../src/index.ts';
+import { keysOf } from './support.ts';
 
 /** A structure that goes to bytes and back. */
 export interface Stored {

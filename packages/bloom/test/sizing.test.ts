@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { BloomFilter, classicRate, planBloomFilter, splitBlockRate } from '../src/index.js';
-import { holds } from './support.js';
+import { BloomFilter, classicRate, planBloomFilter, splitBlockRate } from '../src/index.ts';
+import { holds } from './support.ts';
 
 describe('the rate of split blocks, by the Poisson sum', () => {
   test.each([

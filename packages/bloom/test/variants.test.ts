@@ -2,8 +2,8 @@
 import { packKeys } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CountingBloomFilter, RotatingBloomFilter, ScalableBloomFilter } from '../src/index.js';
-import { anyKey, holds, keysOf } from './support.js';
+import { CountingBloomFilter, RotatingBloomFilter, ScalableBloomFilter } from '../src/index.ts';
+import { anyKey, holds, keysOf } from './support.ts';
 
 describe('a scalable filter', () => {
   const create = (): ScalableBloomFilter =>

@@ -6,7 +6,7 @@ import {
   CountingBloomFilter,
   RotatingBloomFilter,
   ScalableBloomFilter,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const kinds = { BinaryFuseFilter, BloomFilter, CountingBloomFilter, RotatingBloomFilter, ScalableBloomFilter };
 

@@ -2,7 +2,7 @@
  * The error budget of an experiment. Requests are sent in pairs, and only the pairs in which the two instances differ
  * count, as in a sign test. A stall or an outage that affects both therefore spends nothing.
  */
-import type { Sample } from './report/summary.js';
+import type { Sample } from './report/summary.ts';
 
 /** The allowance for chance, in standard deviations. */
 const DEVIATIONS = 4;

@@ -1,7 +1,7 @@
 /** Validates the options of a cluster before anything is started. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { ClusterOptions, ExternalNodeOptions, LinkFaults, NodeOptions, ProgressOptions } from './cluster-types.js';
-import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from './validation.js';
+import type { ClusterOptions, ExternalNodeOptions, LinkFaults, NodeOptions, ProgressOptions } from './cluster-types.ts';
+import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from './validation.ts';
 
 const CLUSTER: OptionNames<ClusterOptions> = {
   nodes: true,

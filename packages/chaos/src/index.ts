@@ -17,11 +17,11 @@ export type {
   NodeOptions,
   ProgressOptions,
   Side,
-} from './cluster-types.js';
-export { cluster } from './driver/cluster.js';
-export { experiment } from './driver/experiment.js';
-export { record } from './driver/record.js';
-export { ChaosError, type ChaosErrorCode } from './errors.js';
+} from './cluster-types.ts';
+export { cluster } from './driver/cluster.ts';
+export { experiment } from './driver/experiment.ts';
+export { record } from './driver/record.ts';
+export { ChaosError, type ChaosErrorCode } from './errors.ts';
 export type {
   ExperimentOptions,
   ExperimentResult,
@@ -30,12 +30,12 @@ export type {
   RecordOptions,
   RecordResult,
   RunOptions,
-} from './run-types.js';
-export { type FaultContext, type RandomFaultsOptions, randomFaults } from './schedule.js';
-export { type IdempotencyOptions, idempotencyWorkload } from './workloads/idempotency.js';
-export { type ListAppendOptions, type ListStep, listAppendWorkload } from './workloads/list-append.js';
-export { type LockOptions, lockWorkload } from './workloads/lock.js';
-export { type QueueOptions, queueWorkload } from './workloads/queue.js';
-export { type RegisterOptions, registerWorkload } from './workloads/register.js';
-export { type SetOptions, setWorkload } from './workloads/set.js';
-export type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './workloads/types.js';
+} from './run-types.ts';
+export { type FaultContext, type RandomFaultsOptions, randomFaults } from './schedule.ts';
+export { type IdempotencyOptions, idempotencyWorkload } from './workloads/idempotency.ts';
+export { type ListAppendOptions, type ListStep, listAppendWorkload } from './workloads/list-append.ts';
+export { type LockOptions, lockWorkload } from './workloads/lock.ts';
+export { type QueueOptions, queueWorkload } from './workloads/queue.ts';
+export { type RegisterOptions, registerWorkload } from './workloads/register.ts';
+export { type SetOptions, setWorkload } from './workloads/set.ts';
+export type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './workloads/types.ts';

@@ -1,7 +1,7 @@
 /** The options and results of `record` and `experiment`. */
-import type { ClusterEvent, ProgressOptions } from './cluster-types.js';
-import type { FaultContext } from './schedule.js';
-import type { Anomaly, RecordedEvent, Workload } from './workloads/types.js';
+import type { ClusterEvent, ProgressOptions } from './cluster-types.ts';
+import type { FaultContext } from './schedule.ts';
+import type { Anomaly, RecordedEvent, Workload } from './workloads/types.ts';
 
 /**
  * Options of both {@link record} and {@link experiment}.

@@ -1,8 +1,8 @@
 /** Fault schedules: functions that inject faults while clients run. Jepsen calls this role the nemesis. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { Cluster, FaultKind } from './cluster-types.js';
-import { ChaosError } from './errors.js';
-import { requireIntegers, requireNumbers, requireSubsets } from './validation.js';
+import type { Cluster, FaultKind } from './cluster-types.ts';
+import { ChaosError } from './errors.ts';
+import { requireIntegers, requireNumbers, requireSubsets } from './validation.ts';
 
 /**
  * The argument of a fault schedule. If `until` or `progress` times out, the run ends and cannot be `ok`.

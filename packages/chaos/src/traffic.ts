@@ -1,5 +1,5 @@
 /** Counts the bytes on each link, as evidence that a network fault touched something. */
-import type { FaultTraffic } from './cluster-types.js';
+import type { FaultTraffic } from './cluster-types.ts';
 
 export type Link = readonly [from: string, to: string];
 

@@ -4,9 +4,9 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { Bundles } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { probePort } from '../src/driver/ports.js';
-import { processTable, processTrees } from '../src/driver/process-tree.js';
-import { FORKING, isLinux, pidsIn, stateOf, until } from './nodes.js';
+import { probePort } from '../src/driver/ports.ts';
+import { processTable, processTrees } from '../src/driver/process-tree.ts';
+import { FORKING, isLinux, pidsIn, stateOf, until } from './nodes.ts';
 
 const bundles = new Bundles(import.meta.dirname, ['node-process.ts']);
 const cwd = bundles.folder;

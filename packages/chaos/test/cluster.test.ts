@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { POSIX, PS, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { probePort } from '../src/driver/ports.js';
-import { type Cluster, cluster, type NodeOptions } from '../src/index.js';
+import { probePort } from '../src/driver/ports.ts';
+import { type Cluster, cluster, type NodeOptions } from '../src/index.ts';
 import {
   FORKING,
   idle,
@@ -17,7 +17,7 @@ import {
   start,
   stateOf,
   until,
-} from './nodes.js';
+} from './nodes.ts';
 
 const get = (system: Cluster, id: string, path = '') => fetch(`http://${system.nodes[id]!.address}/${path}`);
 

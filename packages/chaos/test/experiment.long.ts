@@ -1,7 +1,7 @@
 /** Experiments on two real HTTP services that share a dependency, with the default budget. */
 import { expect, test } from 'vitest';
-import { type Cluster, experiment } from '../src/index.js';
-import { isLinux, quiet, relay, start } from './nodes.js';
+import { type Cluster, experiment } from '../src/index.ts';
+import { isLinux, quiet, relay, start } from './nodes.ts';
 
 const RUNS = Math.ceil(20 * Number(process.env['DSYS_SCALE']));
 const SETTINGS = { control: 'a', experiment: 'b', ...quiet };

@@ -1,7 +1,7 @@
 import { POSIX, testWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, cluster, type ExperimentOptions, experiment } from '../src/index.js';
-import { idle, quiet } from './nodes.js';
+import { type Cluster, cluster, type ExperimentOptions, experiment } from '../src/index.ts';
+import { idle, quiet } from './nodes.ts';
 
 let system: Cluster;
 beforeAll(async () => {

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { type Cluster, randomFaults, record, setWorkload } from '../src/index.js';
-import { idle, isLinux, quiet, relay, start, until } from './nodes.js';
+import { type Cluster, randomFaults, record, setWorkload } from '../src/index.ts';
+import { idle, isLinux, quiet, relay, start, until } from './nodes.ts';
 
 /** A server of the test, which gets a new port at each start, as a container can. */
 async function startServer() {

@@ -1,6 +1,6 @@
 /** A test that never ends. It starts a running and a paused node that both fork, and writes what it started to a file. */
 import { writeFileSync } from 'node:fs';
-import { cluster, type NodeOptions, record, setWorkload } from '../src/index.js';
+import { cluster, type NodeOptions, record, setWorkload } from '../src/index.ts';
 
 const node: NodeOptions = { command: () => ['sh', '-c', process.env['SCRIPT']!], ready: /ready/ };
 const system = await cluster({ nodes: { a: node, b: node } });

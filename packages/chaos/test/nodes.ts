@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
-import * as waiting from '../src/driver/waiting.js';
-import { type Cluster, type ClusterOptions, cluster, type NodeOptions } from '../src/index.js';
+import * as waiting from '../src/driver/waiting.ts';
+import { type Cluster, type ClusterOptions, cluster, type NodeOptions } from '../src/index.ts';
 
 export const until = (what: string, check: () => unknown): Promise<void> =>
   waiting.until(what, check, 60_000, new AbortController().signal);

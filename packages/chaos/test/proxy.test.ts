@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TcpProxy } from '../src/driver/proxy.js';
-import { isLinux, until } from './nodes.js';
+import { TcpProxy } from '../src/driver/proxy.ts';
+import { isLinux, until } from './nodes.ts';
 
 /** This process acts as n1 and connects to n2, which it also hosts. */
 let proxy: TcpProxy;

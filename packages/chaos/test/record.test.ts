@@ -15,9 +15,9 @@ import {
   registerWorkload,
   setWorkload,
   type Workload,
-} from '../src/index.js';
-import { reportPage } from '../src/report/page.js';
-import { idle, pidsIn, pretendPlatform, program, quiet, start } from './nodes.js';
+} from '../src/index.ts';
+import { reportPage } from '../src/report/page.ts';
+import { idle, pidsIn, pretendPlatform, program, quiet, start } from './nodes.ts';
 
 let system: Cluster<'a' | 'b'>;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 /** The durations in `randomFaults`, on a cluster that only records its faults. */
 import { expect, test } from 'vitest';
-import { type Cluster, type FaultKind, type RandomFaultsOptions, randomFaults } from '../src/index.js';
+import { type Cluster, type FaultKind, type RandomFaultsOptions, randomFaults } from '../src/index.ts';
 
 interface Shape {
   readonly ids?: readonly string[];

@@ -1,7 +1,7 @@
 /** One seed of the table of services. The runs mostly wait, so several run at once. */
 import { expect, test } from 'vitest';
-import { isLinux } from './nodes.js';
-import { runService, SERVICES } from './services/table.js';
+import { isLinux } from './nodes.ts';
+import { runService, SERVICES } from './services/table.ts';
 
 const SEED = 1;
 const CONCURRENT_RUNS = 15;

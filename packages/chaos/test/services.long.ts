@@ -1,8 +1,8 @@
 /** Measures the detection rate on the table of services, with 10 × `DSYS_SCALE` seeds per row. */
 import { loadavg } from 'node:os';
 import { expect, test } from 'vitest';
-import { isLinux } from './nodes.js';
-import { runService, SERVICES } from './services/table.js';
+import { isLinux } from './nodes.ts';
+import { runService, SERVICES } from './services/table.ts';
 
 const SEEDS = Math.ceil(10 * Number(process.env['DSYS_SCALE']));
 const CONCURRENT_SEEDS = 10;

@@ -1,6 +1,6 @@
 import { seededRandom, unit } from '@dsys/codec/random';
 import { expect, test } from 'vitest';
-import { Budget } from '../src/budget.js';
+import { Budget } from '../src/budget.ts';
 import {
   idempotencyWorkload,
   listAppendWorkload,
@@ -8,9 +8,9 @@ import {
   queueWorkload,
   type RecordedEvent,
   setWorkload,
-} from '../src/index.js';
-import type { Sample } from '../src/report/summary.js';
-import { requireSuccess, toIntegers } from '../src/workloads/results.js';
+} from '../src/index.ts';
+import type { Sample } from '../src/report/summary.ts';
+import { requireSuccess, toIntegers } from '../src/workloads/results.ts';
 
 const unused = async (): Promise<null> => null;
 

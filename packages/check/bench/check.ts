@@ -11,7 +11,7 @@ import {
   type TransitionSystem,
 } from '@dsys/check';
 import { below, type Random, seededRandom } from '@dsys/core';
-import { databaseHistory } from '../test/transactions/histories.js';
+import { databaseHistory } from '../test/transactions/histories.ts';
 
 const bench = new Bench('check', { from: import.meta.url });
 

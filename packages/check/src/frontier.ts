@@ -3,7 +3,7 @@
  * The others are recomputed from their nearest cached ancestor. Neighbors share most of their path, so this costs
  * little more than one step per state.
  */
-import type { ParentTree } from './parents.js';
+import type { ParentTree } from './parents.ts';
 
 /** Recomputes the successor of a state for an action. */
 type Again<S> = (state: S, action: string) => S;

@@ -5,7 +5,7 @@
  * @module
  */
 
-export type { Witness } from './explain.js';
+export type { Witness } from './explain.ts';
 export {
   type Exploration,
   type ExploreOptions,
@@ -14,7 +14,7 @@ export {
   type Graph,
   type Predicates,
   StateSpace,
-} from './explore.js';
+} from './explore.ts';
 export {
   HistoryError,
   type HistoryEvent,
@@ -22,15 +22,15 @@ export {
   operationsOf,
   parseEvent,
   parseHistory,
-} from './history.js';
-export { LinearizabilitySearch, type LinearizableOptions, linearizable, type Verdict } from './linearizable.js';
-export { ILLEGAL, type Model, ModelError, same, textOf } from './model.js';
-export { lock } from './models/lock.js';
-export { queue } from './models/queue.js';
-export { casRegister, keyValue, register } from './models/register.js';
-export { type Members, set } from './models/set.js';
-export { type SequentialVerdict, sequentiallyConsistent } from './sequential.js';
-export { type SessionOptions, type SessionViolation, sessionGuarantees } from './sessions.js';
+} from './history.ts';
+export { LinearizabilitySearch, type LinearizableOptions, linearizable, type Verdict } from './linearizable.ts';
+export { ILLEGAL, type Model, ModelError, same, textOf } from './model.ts';
+export { lock } from './models/lock.ts';
+export { queue } from './models/queue.ts';
+export { casRegister, keyValue, register } from './models/register.ts';
+export { type Members, set } from './models/set.ts';
+export { type SequentialVerdict, sequentiallyConsistent } from './sequential.ts';
+export { type SessionOptions, type SessionViolation, sessionGuarantees } from './sessions.ts';
 export {
   canonicalUnder,
   leastOf,
@@ -39,8 +39,8 @@ export {
   type TransitionSystem,
   type WorldSystemOptions,
   worldSystem,
-} from './system.js';
-export { checkTransactions, ISOLATION_LEVELS } from './transactions/check.js';
+} from './system.ts';
+export { checkTransactions, ISOLATION_LEVELS } from './transactions/check.ts';
 export type {
   Anomaly,
   AnomalyName,
@@ -51,5 +51,5 @@ export type {
   Transaction,
   TransactionOptions,
   TransactionVerdict,
-} from './transactions/types.js';
-export type { Action, Rename, Violation, World } from './world.js';
+} from './transactions/types.ts';
+export type { Action, Rename, Violation, World } from './world.ts';

@@ -6,11 +6,11 @@
  * separately. The keys are searched round-robin, so that a hard key does not hide a violation on another.
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import { type Contradiction, EXPLAIN_STEPS, explain, type Witness } from './explain.js';
-import { type HistoryEvent, type Operation, operationsOf } from './history.js';
-import { checkModel, type Model } from './model.js';
-import { Search } from './search.js';
-import { orderOfUniqueWrites } from './unique-writes.js';
+import { type Contradiction, EXPLAIN_STEPS, explain, type Witness } from './explain.ts';
+import { type HistoryEvent, type Operation, operationsOf } from './history.ts';
+import { checkModel, type Model } from './model.ts';
+import { Search } from './search.ts';
+import { orderOfUniqueWrites } from './unique-writes.ts';
 
 const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 

@@ -12,9 +12,9 @@
  *     w                  ├──────┤
  *     kept                         ├──┤
  */
-import { type Operation, opened } from './history.js';
-import { ILLEGAL, type Model } from './model.js';
-import { initialState, stateText, stepModel } from './states.js';
+import { type Operation, opened } from './history.ts';
+import { ILLEGAL, type Model } from './model.ts';
+import { initialState, stateText, stepModel } from './states.ts';
 
 /** Returns a weaker history that starts at `overwrite`, which must be one of the operations and have a response. */
 export function cutAtOverwrite<S>(

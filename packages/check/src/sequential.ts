@@ -7,11 +7,11 @@
  * process's earlier operations.
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { HistoryEvent, Operation } from './history.js';
-import { operationsOf } from './history.js';
-import type { LinearizableOptions } from './linearizable.js';
-import { checkModel, ILLEGAL, type Model, textOf } from './model.js';
-import { initialState, type SearchState, stateText, stepModel } from './states.js';
+import type { HistoryEvent, Operation } from './history.ts';
+import { operationsOf } from './history.ts';
+import type { LinearizableOptions } from './linearizable.ts';
+import { checkModel, ILLEGAL, type Model, textOf } from './model.ts';
+import { initialState, type SearchState, stateText, stepModel } from './states.ts';
 
 const OPTION_NAMES: OptionNames<LinearizableOptions> = { steps: true, explainSteps: true, signal: true };
 

@@ -1,6 +1,6 @@
 /** Session guarantees (Terry et al., *Session Guarantees for Weakly Consistent Replicated Data*, 1994). */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import { type HistoryEvent, type Operation, operationsOf } from './history.js';
+import { type HistoryEvent, type Operation, operationsOf } from './history.ts';
 
 const OPTION_NAMES: OptionNames<SessionOptions> = { version: true };
 

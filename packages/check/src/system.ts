@@ -1,6 +1,6 @@
 import { assert, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { fingerprintOf } from './state-fingerprint.js';
-import type { Action, Rename, Violation, World } from './world.js';
+import { fingerprintOf } from './state-fingerprint.ts';
+import type { Action, Rename, Violation, World } from './world.ts';
 
 const OPTION_NAMES: OptionNames<WorldSystemOptions<unknown, unknown>> = { actions: true, complete: true };
 

@@ -10,9 +10,9 @@
  *                └─ held by 1 ─┘                 read 2  ├──┤
  *                                                        └──┘ any instant in here
  */
-import type { Operation } from './history.js';
-import type { Model } from './model.js';
-import { initialState, type SearchState, stateText, stepModel } from './states.js';
+import type { Operation } from './history.ts';
+import type { Model } from './model.ts';
+import { initialState, type SearchState, stateText, stepModel } from './states.ts';
 
 /** A linearization, or a few operations that have none. */
 export type Found = { readonly order: readonly Operation[] } | { readonly contradiction: readonly Operation[] };

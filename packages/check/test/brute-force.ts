@@ -1,4 +1,4 @@
-import { ILLEGAL, type Model, type Operation } from '../src/index.js';
+import { ILLEGAL, type Model, type Operation } from '../src/index.ts';
 
 /** Whether one operation must come before another. */
 type Order = (one: Operation, other: Operation) => boolean;

@@ -1,6 +1,6 @@
 import type { Action, Rename, Violation, World } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { canonicalUnder, explore, StateSpace, type TransitionSystem, worldSystem } from '../src/index.js';
+import { canonicalUnder, explore, StateSpace, type TransitionSystem, worldSystem } from '../src/index.ts';
 
 /** A walk on a grid from 0,0: one step right or up. */
 const grid = (size: number): TransitionSystem<readonly [number, number]> => ({

@@ -9,7 +9,7 @@ import {
   operationsOf,
   parseHistory,
   register,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const event = (process: number, type: HistoryEvent['type'], f: string, value?: unknown): HistoryEvent => ({
   process,

@@ -1,8 +1,8 @@
 /** A model that changes a `Map`, `Set` or typed array in place gets the verdicts of its twin that does not. */
 import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { ILLEGAL, linearizable, ModelError, sequentiallyConsistent, set, textOf } from '../src/index.js';
-import { randomHistory, sequentialHistory } from './random-history.js';
+import { ILLEGAL, linearizable, ModelError, sequentiallyConsistent, set, textOf } from '../src/index.ts';
+import { randomHistory, sequentialHistory } from './random-history.ts';
 
 /** The built-in `set` model, with its members in the `Set`, `Map`, array, typed array or object that `membersOf` finds in the state. */
 const inPlace = (init, membersOf) => ({

@@ -1,8 +1,8 @@
 /** A model that changes its state in place, however late and on however large a state, agrees with a twin that copies it. */
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { ILLEGAL, linearizable, sequentiallyConsistent } from '../src/index.js';
-import { randomHistory, sequentialHistory } from './random-history.js';
+import { ILLEGAL, linearizable, sequentiallyConsistent } from '../src/index.ts';
+import { randomHistory, sequentialHistory } from './random-history.ts';
 
 /** Ways to store a count, and to increment it in place. */
 const COUNTERS = {

@@ -1,8 +1,8 @@
 import { below, pick, seededRandom, split } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { casRegister, type HistoryEvent, linearizable, operationsOf, queue } from '../src/index.js';
-import { hasOrder } from './brute-force.js';
-import { randomHistory } from './random-history.js';
+import { casRegister, type HistoryEvent, linearizable, operationsOf, queue } from '../src/index.ts';
+import { hasOrder } from './brute-force.ts';
+import { randomHistory } from './random-history.ts';
 
 const HISTORIES = 10_000 * Number(process.env['DSYS_SCALE'] ?? 1);
 

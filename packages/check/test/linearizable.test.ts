@@ -11,9 +11,9 @@ import {
   queue,
   register,
   set,
-} from '../src/index.js';
-import { hasOrder } from './brute-force.js';
-import { randomHistory } from './random-history.js';
+} from '../src/index.ts';
+import { hasOrder } from './brute-force.ts';
+import { randomHistory } from './random-history.ts';
 
 const call = (process: number, f: string, value?: unknown, key?: string): HistoryEvent => ({
   process,

@@ -9,9 +9,9 @@ import {
   register,
   set,
   type Witness,
-} from '../src/index.js';
-import { hasOrder } from './brute-force.js';
-import { correctHistory, sequentialHistory } from './random-history.js';
+} from '../src/index.ts';
+import { hasOrder } from './brute-force.ts';
+import { correctHistory, sequentialHistory } from './random-history.ts';
 
 const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 0);
 

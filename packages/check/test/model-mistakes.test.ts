@@ -14,8 +14,8 @@ import {
   sequentiallyConsistent,
   sessionGuarantees,
   textOf,
-} from '../src/index.js';
-import { sequentialHistory } from './random-history.js';
+} from '../src/index.ts';
+import { sequentialHistory } from './random-history.ts';
 
 const incrementally = (history, model) => new LinearizabilitySearch(history, model).run(1_000);
 const write = (input) => ({ f: 'write', input });

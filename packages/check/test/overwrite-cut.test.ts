@@ -1,9 +1,9 @@
 import { below, pick, type Random, seededRandom, split } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { casRegister, ILLEGAL, keyValue, type Model, type Operation, operationsOf, register } from '../src/index.js';
-import { areOverwritesBlind, cutAtOverwrite } from '../src/overwrite-cut.js';
-import { hasOrder } from './brute-force.js';
-import { correctHistory, sequentialHistory } from './random-history.js';
+import { casRegister, ILLEGAL, keyValue, type Model, type Operation, operationsOf, register } from '../src/index.ts';
+import { areOverwritesBlind, cutAtOverwrite } from '../src/overwrite-cut.ts';
+import { hasOrder } from './brute-force.ts';
+import { correctHistory, sequentialHistory } from './random-history.ts';
 
 const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 0);
 

@@ -1,5 +1,5 @@
 import { below, chance, pick, type Random } from '@dsys/core';
-import { type HistoryEvent, ILLEGAL, keyValue, type Operation } from '../src/index.js';
+import { type HistoryEvent, ILLEGAL, keyValue, type Operation } from '../src/index.ts';
 
 /** The ingredients of a random history. */
 export interface Shape {

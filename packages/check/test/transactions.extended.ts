@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkTransactions, ISOLATION_LEVELS } from '../src/index.js';
-import { compareWithBruteForce } from './transactions/comparison.js';
-import { databaseHistory } from './transactions/histories.js';
+import { checkTransactions, ISOLATION_LEVELS } from '../src/index.ts';
+import { compareWithBruteForce } from './transactions/comparison.ts';
+import { databaseHistory } from './transactions/histories.ts';
 
 const HISTORIES = 10_000 * Number(process.env['DSYS_SCALE'] ?? 1);
 const EXPECTED = {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { checkTransactions, type HistoryEvent, ISOLATION_LEVELS, type IsolationLevel } from '../src/index.js';
-import { compareWithBruteForce } from './transactions/comparison.js';
-import { concurrent, databaseHistory, sequential } from './transactions/histories.js';
+import { checkTransactions, type HistoryEvent, ISOLATION_LEVELS, type IsolationLevel } from '../src/index.ts';
+import { compareWithBruteForce } from './transactions/comparison.ts';
+import { concurrent, databaseHistory, sequential } from './transactions/histories.ts';
 
 const namesOf = (history: HistoryEvent[], level: IsolationLevel): string[] =>
   checkTransactions(history, { level }).anomalies.map(({ name }) => name);

@@ -4,9 +4,9 @@
  */
 import { below, chance, seededRandom, split } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { ILLEGAL, linearizable, operationsOf, register } from '../src/index.js';
-import { hasOrder } from './brute-force.js';
-import { randomHistory } from './random-history.js';
+import { ILLEGAL, linearizable, operationsOf, register } from '../src/index.ts';
+import { hasOrder } from './brute-force.ts';
+import { randomHistory } from './random-history.ts';
 
 /** Each write has a distinct value. A read returns any of these values or the initial value. */
 function uniqueWrites(random, shape) {

@@ -7,9 +7,9 @@ import {
   register,
   sequentiallyConsistent,
   sessionGuarantees,
-} from '../src/index.js';
-import { hasOrder, processOrder } from './brute-force.js';
-import { randomHistory } from './random-history.js';
+} from '../src/index.ts';
+import { hasOrder, processOrder } from './brute-force.ts';
+import { randomHistory } from './random-history.ts';
 
 let at = 0;
 const did = (process: number, f: 'read' | 'write', value: unknown, key = 'x'): HistoryEvent[] => [

@@ -1,6 +1,6 @@
 /** The type check fails here if the types that this package and `@dsys/core` both declare differ. */
 import type * as core from '@dsys/core';
-import type { Action, Rename, Violation, World } from '../src/index.js';
+import type { Action, Rename, Violation, World } from '../src/index.ts';
 
 type Assert<Holds extends true> = Holds;
 type Same<A, B> = [A, keyof A, B, keyof B] extends [B, keyof B, A, keyof A] ? true : false;

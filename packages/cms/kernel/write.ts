@@ -1,5 +1,5 @@
 /** `pnpm kernel`. */
-import { kernel, spaceSavingKernel } from './kernel.js';
+import { kernel, spaceSavingKernel } from './kernel.ts';
 
 kernel.write();
 spaceSavingKernel.write();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { measure, truthOf } from './accuracy.js';
-import { Zipf } from './zipf.js';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
+import { measure, truthOf } from './accuracy.ts';
+import { Zipf } from './zipf.ts';
 
 describe.each([1.1, 0.8, 0])('a Zipf stream of exponent %s', (exponent) => {
   const truth = truthOf({ keys: 20_000, exponent, length: 200_000, seed: 1 });

@@ -3,10 +3,10 @@
  * exceeds epsilon · N, compared with delta. Prints the results.
  */
 import { expect, test } from 'vitest';
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin } from '../src/index.js';
-import { measure, truthOf } from './accuracy.js';
-import { scale } from './properties.js';
-import { Zipf } from './zipf.js';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin } from '../src/index.ts';
+import { measure, truthOf } from './accuracy.ts';
+import { scale } from './properties.ts';
+import { Zipf } from './zipf.ts';
 
 const SHAPES = [
   { width: 28, depth: 1 },

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { ConservativeCountMin, CountMinSketch } from '../src/index.js';
-import { Zipf } from './zipf.js';
+import type { ConservativeCountMin, CountMinSketch } from '../src/index.ts';
+import { Zipf } from './zipf.ts';
 
 /** A stream, and what was made of it. */
 export interface Trial {

@@ -1,7 +1,7 @@
 import { DecodeError } from '@dsys/codec';
 import { expect, test } from 'vitest';
-import { DataSketchesCountMin } from '../src/compat/datasketches/index.js';
-import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
+import { DataSketchesCountMin } from '../src/compat/datasketches/index.ts';
+import { RedisBloomCountMin } from '../src/compat/redisbloom/index.ts';
 import {
   ConservativeCountMin,
   CountMinSketch,
@@ -12,7 +12,7 @@ import {
   TopK,
   toTransferable,
   WindowedCountMin,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const small = { width: 10, depth: 2 };
 

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { ByteReader, ByteWriter, openEnvelope, sealEnvelope } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { readHead, writeHead } from '../src/formats/binary.js';
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { hexOf } from './properties.js';
-import { samples } from './samples.js';
-import { codecs } from './serializable.js';
+import { readHead, writeHead } from '../src/formats/binary.ts';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
+import { hexOf } from './properties.ts';
+import { samples } from './samples.ts';
+import { codecs } from './serializable.ts';
 
 // 1,000 runs are a thousand byte strings of noise and a thousand edits, outside and inside of the envelope: 20,000 in all.
 describe.each(Object.entries(codecs))('%s', (_, codec) => {

@@ -1,8 +1,8 @@
 import { xxh64Lanes } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Candidate, Candidates } from '../src/top-k/candidates.js';
-import { holds } from './properties.js';
+import { type Candidate, Candidates } from '../src/top-k/candidates.ts';
+import { holds } from './properties.ts';
 
 const lanes = new Uint32Array(2);
 const hashOf = (key: number): [low: number, high: number] => {

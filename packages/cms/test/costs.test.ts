@@ -1,8 +1,8 @@
 /** Calls that must not grow with the whole structure, and that give the same results as the slow way. */
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { CountMinTopK, SpaceSaving, WindowedCountMin } from '../src/index.js';
-import { anyStream, holds } from './properties.js';
+import { CountMinTopK, SpaceSaving, WindowedCountMin } from '../src/index.ts';
+import { anyStream, holds } from './properties.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { DataSketchesCountMin } from '../src/compat/datasketches/index.js';
-import { rowSeeds } from '../src/compat/datasketches/row-seeds.js';
+import { DataSketchesCountMin } from '../src/compat/datasketches/index.ts';
+import { rowSeeds } from '../src/compat/datasketches/row-seeds.ts';
 
 const stored = new Uint8Array(readFileSync(new URL('vectors/datasketches/countmin_3x64_str_lab.sk', import.meta.url)));
 

@@ -2,10 +2,10 @@
 import { deepStrictEqual } from 'node:assert';
 import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import * as dataSketches from '../src/compat/datasketches/index.js';
-import * as redisBloom from '../src/compat/redisbloom/index.js';
-import * as main from '../src/index.js';
-import { CountMinSketch as Lean } from '../src/lean.js';
+import * as dataSketches from '../src/compat/datasketches/index.ts';
+import * as redisBloom from '../src/compat/redisbloom/index.ts';
+import * as main from '../src/index.ts';
+import { CountMinSketch as Lean } from '../src/lean.ts';
 
 const ERROR = { epsilon: 0.01, delta: 0.01 };
 const SHAPE = { width: 272, depth: 5 };

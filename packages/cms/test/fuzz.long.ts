@@ -1,7 +1,7 @@
 import { checkCodec } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
-import { scale } from './properties.js';
-import { codecs } from './serializable.js';
+import { scale } from './properties.ts';
+import { codecs } from './serializable.ts';
 
 for (let seed = 1; seed <= Math.ceil(scale); seed++)
   test.each(Object.entries(codecs))(

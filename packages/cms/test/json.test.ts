@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { DataSketchesCountMin } from '../src/compat/datasketches/index.js';
-import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { CountMinSketch as LeanCountMin } from '../src/lean.js';
+import { DataSketchesCountMin } from '../src/compat/datasketches/index.ts';
+import { RedisBloomCountMin } from '../src/compat/redisbloom/index.ts';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
+import { CountMinSketch as LeanCountMin } from '../src/lean.ts';
 
 interface Sketch {
   add(key: string): unknown;

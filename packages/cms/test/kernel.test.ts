@@ -1,7 +1,7 @@
 import { withHashKernel } from '@dsys/hash/batch';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { CountMinSketch } from '../src/index.js';
-import { hexOf } from './properties.js';
+import { CountMinSketch } from '../src/index.ts';
+import { hexOf } from './properties.ts';
 
 /** The bytes of sketches fed in batches of every size up to a few, and past the module's room. */
 function fed(width: number): string[] {
@@ -53,7 +53,7 @@ describe('where there is no WebAssembly', () => {
     const expected = fed(1000);
     vi.resetModules();
     vi.stubGlobal('WebAssembly', WebAssembly);
-    const fresh = await import('../src/index.js');
+    const fresh = await import('../src/index.ts');
     const sketch = fresh.CountMinSketch.create({ width: 1000, depth: 4 });
     sketch.addMany(Array.from({ length: 5000 }, (__, i) => `key:${i}`));
     expect(hexOf(sketch.toBytes())).toBe(expected.at(-1));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { CountMinSketch } from '../src/index.js';
-import * as lean from '../src/lean.js';
+import { CountMinSketch } from '../src/index.ts';
+import * as lean from '../src/lean.ts';
 
 test('the lean sketch has the same counters as the full one, which can reuse them', () => {
   const options = { epsilon: 0.05, delta: 0.05 };

@@ -1,9 +1,9 @@
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { SpaceSaving } from '../src/index.js';
-import { holds } from './properties.js';
-import { Zipf } from './zipf.js';
+import { SpaceSaving } from '../src/index.ts';
+import { holds } from './properties.ts';
+import { Zipf } from './zipf.ts';
 
 const encoder = new TextEncoder();
 const keyOf = (rank: number): Uint8Array => encoder.encode(`page/${rank}`);

@@ -1,2 +1,2 @@
 /** Runs the property tests with `DSYS_SCALE` times as many examples. `DSYS_SEED` selects other examples. */
-import './properties.test.js';
+import './properties.test.ts';

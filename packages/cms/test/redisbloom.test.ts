@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { crc64 } from '../src/compat/redisbloom/crc64.js';
-import { typeId } from '../src/compat/redisbloom/dump.js';
-import { RedisBloomCountMin } from '../src/compat/redisbloom/index.js';
-import { inflateLzf } from '../src/compat/redisbloom/lzf.js';
-import { scale } from './properties.js';
+import { crc64 } from '../src/compat/redisbloom/crc64.ts';
+import { typeId } from '../src/compat/redisbloom/dump.ts';
+import { RedisBloomCountMin } from '../src/compat/redisbloom/index.ts';
+import { inflateLzf } from '../src/compat/redisbloom/lzf.ts';
+import { scale } from './properties.ts';
 
 const read = (name: string): Uint8Array =>
   new Uint8Array(readFileSync(new URL(`vectors/redis/${name}`, import.meta.url)));

@@ -1,6 +1,6 @@
 import { xxh64Lanes } from '@dsys/hash';
 import { expect, test } from 'vitest';
-import { columnOf, ROW_STEP } from '../src/counters/row-hash.js';
+import { columnOf, ROW_STEP } from '../src/counters/row-hash.ts';
 
 /** Columns of the first `keys` keys in each of the rows. */
 function columns(keys: number, rows: number, width: number): Uint32Array[] {

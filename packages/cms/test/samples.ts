@@ -1,7 +1,7 @@
 /**
  * Small, deterministic sketches of every kind. The serialization tests use them, and the frozen fixtures contain them.
  */
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
 
 const keys = ['a', 'b', 'a', 'größe', '\u{1f511}', 'a'];
 

@@ -1,7 +1,7 @@
 import { type CodecUnderTest, insideEnvelope } from '@dsys/codec/testing';
-import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.js';
-import { hexOf } from './properties.js';
-import * as made from './samples.js';
+import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
+import { hexOf } from './properties.ts';
+import * as made from './samples.ts';
 
 /** A sketch that can be serialized. */
 export interface Stored {

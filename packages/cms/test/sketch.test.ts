@@ -1,7 +1,7 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import { describe, expect, test } from 'vitest';
-import { ConservativeCountMin, CountMinSketch, WindowedCountMin } from '../src/index.js';
+import { ConservativeCountMin, CountMinSketch, WindowedCountMin } from '../src/index.ts';
 
 const errors = { epsilon: 0.01, delta: 0.01 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { TopK } from '../src/index.js';
+import { TopK } from '../src/index.ts';
 
 /** Yields every other key in one buffer, as a database cursor may, and strings and numbers between them. */
 function* cursor(keyBytes: number, count: number) {

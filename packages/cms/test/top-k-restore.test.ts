@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { CountMinTopK, SpaceSaving } from '../src/index.js';
+import { CountMinTopK, SpaceSaving } from '../src/index.ts';
 
 const spaceSaving = (): SpaceSaving => SpaceSaving.create({ capacity: 4 });
 const countMin = (): CountMinTopK => CountMinTopK.create({ k: 4, width: 16, depth: 2 });

@@ -1,6 +1,6 @@
 /** What the types promise also holds at run time. `user-types.ts` checks the types themselves. */
 import { expect, test } from 'vitest';
-import { CountMinSketch, TopK } from '../src/index.js';
+import { CountMinSketch, TopK } from '../src/index.ts';
 
 const shape = { width: 10, depth: 2 };
 

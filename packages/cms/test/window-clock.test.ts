@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { WindowedCountMin } from '../src/index.js';
+import { WindowedCountMin } from '../src/index.ts';
 
 test('when the clock steps back, advanceToAtLeast keeps counting in the newest pane', () => {
   const window = WindowedCountMin.forError({ epsilon: 0.01, delta: 0.01, panes: 3 });

@@ -16,7 +16,7 @@ import {
   makeAppend,
   makeVote,
   type Vote,
-} from './messages.js';
+} from './messages.ts';
 
 interface Codec<T> {
   readonly name: string;

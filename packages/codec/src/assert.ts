@@ -2,7 +2,7 @@
  * Assertions. There are three kinds of failure: a bug in this code fails an `assert`; an invalid argument or invalid
  * bytes cause a typed error before any state changes; and an expected protocol rejection is a return value.
  */
-import { BrandedError } from './branded-error.js';
+import { BrandedError } from './branded-error.ts';
 
 /**
  * Thrown when an internal invariant does not hold, which indicates a bug. The program's state is no longer reliable, so

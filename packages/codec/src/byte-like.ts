@@ -1,5 +1,5 @@
-import { wrongType } from './bad-option.js';
-import { isUint8Array } from './realms.js';
+import { wrongType } from './bad-option.ts';
+import { isUint8Array } from './realms.ts';
 
 const isByte = (value: number): boolean => typeof value === 'number' && (value & 0xff) === value;
 

@@ -1,6 +1,6 @@
 /** The JSON form of a value that has a binary format: those bytes in base64. Also has checks for other JSON forms. */
-import { wrongType } from './bad-option.js';
-import { decodeBase64, encodeBase64 } from './base64.js';
+import { wrongType } from './bad-option.ts';
+import { decodeBase64, encodeBase64 } from './base64.ts';
 
 /** A value as plain data for `JSON.stringify`. */
 export interface BytesJson {

@@ -1,11 +1,11 @@
 /** Byte strings and text. Both are written as their length in bytes (a varint), then the bytes. */
-import { wrongType } from './bad-option.js';
-import { checkBytes } from './byte-like.js';
-import { EncodeError } from './errors.js';
-import type { ByteReader } from './reader.js';
-import { atMost } from './reader.js';
-import { readVarint, writeVarint } from './varint.js';
-import { type ByteWriter, checkLength, notEncodable } from './writer.js';
+import { wrongType } from './bad-option.ts';
+import { checkBytes } from './byte-like.ts';
+import { EncodeError } from './errors.ts';
+import type { ByteReader } from './reader.ts';
+import { atMost } from './reader.ts';
+import { readVarint, writeVarint } from './varint.ts';
+import { type ByteWriter, checkLength, notEncodable } from './writer.ts';
 
 /**
  * Strings up to this many bytes are converted in JavaScript. For longer ones, `TextDecoder` and `TextEncoder` are

@@ -1,9 +1,9 @@
 /** Combinators for lists, nullable values and nested values. Each takes a `Write` or `Read` function for its items. */
-import { wrongType } from './bad-option.js';
-import { readBool, writeBool } from './fixed.js';
-import { atMost, type ByteReader, type Read, type Scope } from './reader.js';
-import { readVarint, writeVarint } from './varint.js';
-import type { ByteWriter, Write } from './writer.js';
+import { wrongType } from './bad-option.ts';
+import { readBool, writeBool } from './fixed.ts';
+import { atMost, type ByteReader, type Read, type Scope } from './reader.ts';
+import { readVarint, writeVarint } from './varint.ts';
+import type { ByteWriter, Write } from './writer.ts';
 
 /** The limits of a list, which are checked before any item is read. */
 export interface ListLimits {

@@ -12,15 +12,15 @@
  */
 
 import { xxh64Bytes } from '@dsys/hash';
-import { wrongType } from './bad-option.js';
-import { checkBytes } from './byte-like.js';
-import { readFixedBytes, writeFixedBytes } from './bytes.js';
-import { EncodeError } from './errors.js';
-import { readU8, readU32, writeU8, writeU32, writeU64Lanes } from './fixed.js';
-import { type OptionNames, resolveOptions } from './option-names.js';
-import { atMost, ByteReader } from './reader.js';
-import { spacedHex } from './spaced-hex.js';
-import { ByteWriter } from './writer.js';
+import { wrongType } from './bad-option.ts';
+import { checkBytes } from './byte-like.ts';
+import { readFixedBytes, writeFixedBytes } from './bytes.ts';
+import { EncodeError } from './errors.ts';
+import { readU8, readU32, writeU8, writeU32, writeU64Lanes } from './fixed.ts';
+import { type OptionNames, resolveOptions } from './option-names.ts';
+import { atMost, ByteReader } from './reader.ts';
+import { spacedHex } from './spaced-hex.ts';
+import { ByteWriter } from './writer.ts';
 
 const MAGIC = 0x737973e4;
 const KIND_OFFSET = 4;

@@ -1,4 +1,4 @@
-import { maskAddressesIn } from './mask-credentials.js';
+import { maskAddressesIn } from './mask-credentials.ts';
 
 /** It also ends a cycle of causes. */
 const MAX_DESCRIBED_ERRORS = 8;

@@ -4,7 +4,7 @@
  *     nodes[3].weight at byte 41: expected at most 1000000, found 4294967295
  *     └── field ────┘ └ offset ┘           └─ expected ───┘        └ found ┘
  */
-import { BrandedError, BrandedRangeError } from './branded-error.js';
+import { BrandedError, BrandedRangeError } from './branded-error.ts';
 
 /** Reason why decoding failed. Later releases may add codes, but existing ones keep their meaning. */
 export type DecodeCode =

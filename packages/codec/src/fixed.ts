@@ -1,8 +1,8 @@
 /** Fixed-width fields, in little-endian byte order. */
-import { wrongType } from './bad-option.js';
-import type { ByteReader } from './reader.js';
-import { atMost } from './reader.js';
-import { type ByteWriter, notEncodable } from './writer.js';
+import { wrongType } from './bad-option.ts';
+import type { ByteReader } from './reader.ts';
+import { atMost } from './reader.ts';
+import { type ByteWriter, notEncodable } from './writer.ts';
 
 const TWO_32 = 2 ** 32;
 

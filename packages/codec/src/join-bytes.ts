@@ -1,5 +1,5 @@
-import { wrongType } from './bad-option.js';
-import { isByteLike } from './byte-like.js';
+import { wrongType } from './bad-option.ts';
+import { isByteLike } from './byte-like.ts';
 
 /** Concatenates byte arrays into a new array. */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {

@@ -1,4 +1,4 @@
-import { wrongType } from './bad-option.js';
+import { wrongType } from './bad-option.ts';
 
 type Listener<Event> = (event: Event) => void;
 

@@ -1,6 +1,6 @@
-import { wrongType } from './bad-option.js';
-import { readU8 } from './fixed.js';
-import { ByteReader } from './reader.js';
+import { wrongType } from './bad-option.ts';
+import { readU8 } from './fixed.ts';
+import { ByteReader } from './reader.ts';
 
 /**
  * Decodes a record that starts with a version byte and a kind byte. `read` decodes the rest.

@@ -1,5 +1,5 @@
 /** Checks the names in an options object, so that a misspelt option is never ignored. */
-import { outOfRange, requireOptions } from './bad-option.js';
+import { outOfRange, requireOptions } from './bad-option.ts';
 
 /**
  * Every option of `T`. The compiler rejects a table that omits one.

@@ -2,7 +2,7 @@
  * Distinguishes a bug in a test's call from the effect of a fault. The class of the error is not enough, because `fetch`
  * and other clients report a broken connection with a `TypeError`.
  */
-import { isError } from './realms.js';
+import { isError } from './realms.ts';
 
 /** The messages of the `TypeError`s that V8, JavaScriptCore and SpiderMonkey throw for a value of the wrong type. */
 const ENGINE_MESSAGES = [

@@ -12,8 +12,8 @@
  *
  * @module
  */
-import { assert } from './assert.js';
-import { outOfRange } from './bad-option.js';
+import { assert } from './assert.ts';
+import { outOfRange } from './bad-option.ts';
 
 /**
  * The state of an sfc32 generator: four unsigned 32-bit words. Copy it with `{ ...random }`. It is not

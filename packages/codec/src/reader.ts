@@ -1,5 +1,5 @@
-import { wrongType } from './bad-option.js';
-import { type DecodeCode, DecodeError } from './errors.js';
+import { wrongType } from './bad-option.ts';
+import { type DecodeCode, DecodeError } from './errors.ts';
 
 /**
  * A function that reads one value: `readU8`, `readVarint`, or your own. `field` names the value in errors. It is empty

@@ -11,9 +11,9 @@
  * @module
  */
 
-import { wrongType } from './bad-option.js';
-import { ByteReader } from './reader.js';
-import { isUint8Array } from './realms.js';
+import { wrongType } from './bad-option.ts';
+import { ByteReader } from './reader.ts';
+import { isUint8Array } from './realms.ts';
 
 /** The number of the mock version. */
 export const NEXT_VERSION = 2;

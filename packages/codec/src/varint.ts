@@ -9,9 +9,9 @@
  * 300 could also be padded to `ac 82 00`, which readers reject. Each value has only one encoding, so that equal values
  * have equal checksums and signatures.
  */
-import type { ByteReader } from './reader.js';
-import { atMost } from './reader.js';
-import { type ByteWriter, notEncodable } from './writer.js';
+import type { ByteReader } from './reader.ts';
+import { atMost } from './reader.ts';
+import { type ByteWriter, notEncodable } from './writer.ts';
 
 /**
  * Writes a non-negative safe integer as an LEB128 varint of 1 to 8 bytes.

@@ -1,6 +1,6 @@
-import { mustBe, outOfRange } from './bad-option.js';
-import { EncodeError } from './errors.js';
-import { type OptionNames, resolveOptions } from './option-names.js';
+import { mustBe, outOfRange } from './bad-option.ts';
+import { EncodeError } from './errors.ts';
+import { type OptionNames, resolveOptions } from './option-names.ts';
 
 /** A function that writes one value: `writeU8`, `writeVarint`, or your own. */
 export type Write<T> = (writer: ByteWriter, value: T) => void;

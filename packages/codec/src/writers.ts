@@ -1,4 +1,4 @@
-import { ByteWriter } from './writer.js';
+import { ByteWriter } from './writer.ts';
 
 /**
  * A larger message gets a dedicated writer of the right size, because growing a buffer needs a copy and twice the

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { assert, InvariantViolation, unreachable } from '../src/index.js';
+import { assert, InvariantViolation, unreachable } from '../src/index.ts';
 
 test('a true assertion does not throw', () => {
   const value = 5 as number | null;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outOfRange, wrongType } from '../src/index.js';
+import { outOfRange, wrongType } from '../src/index.ts';
 
 test('a bad option is a built-in error with a stable code, the name of the option, the range and the value', () => {
   const error = outOfRange('n', 'an integer of 1 or more', 0);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decodeBase64, encodeBase64 } from '../src/index.js';
+import { decodeBase64, encodeBase64 } from '../src/index.ts';
 
 test.each([0, 1, 2, 3, 8191, 8192, 8193, 300_000])(
   '%d bytes are encoded as Node.js encodes them, and decoded',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { BrandedError, BrandedRangeError } from '../src/index.js';
+import { BrandedError, BrandedRangeError } from '../src/index.ts';
 
 /** Each call defines the classes again, as a second copy of a package does. */
 function copy(Base: typeof BrandedError) {

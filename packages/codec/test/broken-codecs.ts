@@ -17,9 +17,9 @@ import {
   writeList,
   writeString,
   writeVarint,
-} from '../src/index.js';
-import { type CodecUnderTest, insideEnvelope } from '../src/testing/index.js';
-import { hex } from './support.js';
+} from '../src/index.ts';
+import { type CodecUnderTest, insideEnvelope } from '../src/testing/index.ts';
+import { hex } from './support.ts';
 
 export const LAW = {
   roundTrip: 'an encoded value decodes to an equal value',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ByteWriter, joinBytes, sealEnvelope, writeBytes, writeFixedBytes } from '../src/index.js';
+import { ByteWriter, joinBytes, sealEnvelope, writeBytes, writeFixedBytes } from '../src/index.ts';
 
 const NOT_BYTES = [
   ['a'],

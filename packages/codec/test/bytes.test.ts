@@ -11,8 +11,8 @@ import {
   writeBytes,
   writeFixedBytes,
   writeString,
-} from '../src/index.js';
-import { bytesOf, hex, refusal } from './support.js';
+} from '../src/index.ts';
+import { bytesOf, hex, refusal } from './support.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -19,8 +19,8 @@ import {
   writeString,
   writeU8,
   writeVarint,
-} from '../src/index.js';
-import { bytesOf, hex, refusal } from './support.js';
+} from '../src/index.ts';
+import { bytesOf, hex, refusal } from './support.ts';
 
 const limits: ListLimits = { maxCount: 1000, minItemBytes: 1 };
 const readId: Read<string> = (reader, field) => readString(reader, field, 64);

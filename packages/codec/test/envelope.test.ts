@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import xxhash from 'xxhash-wasm';
-import { EncodeError, openEnvelope, peekEnvelope, sealEnvelope } from '../src/index.js';
-import { hex, refusal } from './support.js';
+import { EncodeError, openEnvelope, peekEnvelope, sealEnvelope } from '../src/index.ts';
+import { hex, refusal } from './support.ts';
 
 const payload = hex('01 02 03 04 05');
 const ring = { kind: 'ring', versions: [1], maxBytes: 100 };

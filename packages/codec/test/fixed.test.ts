@@ -24,8 +24,8 @@ import {
   writeU64,
   writeU64Lanes,
   writeU64Number,
-} from '../src/index.js';
-import { bytesOf, refusal } from './support.js';
+} from '../src/index.ts';
+import { bytesOf, refusal } from './support.ts';
 
 async function roundTrips<T>(
   values: fc.Arbitrary<T>,

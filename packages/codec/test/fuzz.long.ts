@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkCodec } from '../src/testing/index.js';
-import { messages, stored } from './good-codecs.js';
+import { checkCodec } from '../src/testing/index.ts';
+import { messages, stored } from './good-codecs.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

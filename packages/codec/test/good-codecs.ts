@@ -10,9 +10,9 @@ import {
   writeF64,
   writeList,
   writeString,
-} from '../src/index.js';
-import { type CodecUnderTest, insideEnvelope } from '../src/testing/index.js';
-import { decodeMessage, drawMessage, encodeMessage, type Message } from './messages.js';
+} from '../src/index.ts';
+import { type CodecUnderTest, insideEnvelope } from '../src/testing/index.ts';
+import { decodeMessage, drawMessage, encodeMessage, type Message } from './messages.ts';
 
 export const messages: CodecUnderTest<Message> = {
   encode: encodeMessage,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { AllocationMeter } from '../src/testing/allocation.js';
-import { deepEqual } from '../src/testing/equal.js';
-import { Random } from '../src/testing/index.js';
-import { hex } from './support.js';
+import { AllocationMeter } from '../src/testing/allocation.ts';
+import { deepEqual } from '../src/testing/equal.ts';
+import { Random } from '../src/testing/index.ts';
+import { hex } from './support.ts';
 
 describe('the generator', () => {
   test('gives the same numbers for the same seed, in every runtime', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { CodecLawBroken, type CodecUnderTest, checkCodec, codecLaws } from '../src/testing/index.js';
-import { careless, FAULTS, LAW, looseFlag, sound } from './broken-codecs.js';
-import { messages, stored } from './good-codecs.js';
-import { decodeMessage, type Message } from './messages.js';
-import { hex } from './support.js';
+import { CodecLawBroken, type CodecUnderTest, checkCodec, codecLaws } from '../src/testing/index.ts';
+import { careless, FAULTS, LAW, looseFlag, sound } from './broken-codecs.ts';
+import { messages, stored } from './good-codecs.ts';
+import { decodeMessage, type Message } from './messages.ts';
+import { hex } from './support.ts';
 
 describe('a correct codec satisfies every property', () => {
   for (const law of codecLaws(messages)) test(`messages: ${law.name}`, () => void law.check());

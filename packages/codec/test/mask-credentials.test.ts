@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { mustBe } from '../src/bad-option.js';
-import { isMaskedAddress, maskAddress, maskAddressesIn, maskMessage } from '../src/mask-credentials.js';
+import { mustBe } from '../src/bad-option.ts';
+import { isMaskedAddress, maskAddress, maskAddressesIn, maskMessage } from '../src/mask-credentials.ts';
 
 test.each([
   ['ws://app:secret@hub:80/a', 'ws://***@hub:80/a'],

@@ -20,8 +20,8 @@ import {
   writeString,
   writeU8,
   writeVarint,
-} from '../src/index.js';
-import type { Random } from '../src/testing/index.js';
+} from '../src/index.ts';
+import type { Random } from '../src/testing/index.ts';
 
 export interface Entry {
   readonly term: number;

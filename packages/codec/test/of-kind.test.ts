@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decodeOfKind, readU8 } from '../src/index.js';
+import { decodeOfKind, readU8 } from '../src/index.ts';
 
 const read = (reader, kind) => ({ kind, value: readU8(reader, 'value') });
 

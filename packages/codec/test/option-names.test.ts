@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { resolveOptions, resolveStructureOptions } from '../src/index.js';
+import { resolveOptions, resolveStructureOptions } from '../src/index.ts';
 
 const NAMES = { n: true, requestTimeoutMs: true, maxHints: true };
 

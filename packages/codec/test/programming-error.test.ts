@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { isProgrammingError } from '../src/index.js';
+import { isProgrammingError } from '../src/index.ts';
 
 /** Returns the error that the code throws in another realm, as under Jest. */
 function errorOf(code, filename = '/app/store.test.js') {

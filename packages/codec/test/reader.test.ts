@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { ByteReader, DecodeError, isDecodeError, type Read, readU8, readVarint } from '../src/index.js';
-import { refusal } from './support.js';
+import { ByteReader, DecodeError, isDecodeError, type Read, readU8, readVarint } from '../src/index.ts';
+import { refusal } from './support.ts';
 
 test('end rejects trailing bytes', () => {
   const reader = new ByteReader(Uint8Array.of(1, 2, 3));

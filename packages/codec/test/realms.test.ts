@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { builtInClassOf, isDate, isError, isMap, isSet, isUint8Array } from '../src/realms.js';
-import { deepEqual } from '../src/testing/equal.js';
+import { builtInClassOf, isDate, isError, isMap, isSet, isUint8Array } from '../src/realms.ts';
+import { deepEqual } from '../src/testing/equal.ts';
 
 const here = (code: string): object => new Function(`return ${code}`)();
 const elsewhere = (code: string): object => runInNewContext(`(${code})`);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { isDecodeError } from '../src/index.js';
-import { NEXT_VERSION, needsNewer, toVersion, toVersion1 } from '../src/upgrade-testing.js';
+import { isDecodeError } from '../src/index.ts';
+import { NEXT_VERSION, needsNewer, toVersion, toVersion1 } from '../src/upgrade-testing.ts';
 
 const FIRST = Uint8Array.of(1, 250, 7);
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import * as f from '../src/schema.js';
+import * as f from '../src/schema.ts';
 
 type Message = { readonly version?: number } & (
   | { readonly type: 'ping'; readonly term: number; readonly lastTerm: number }

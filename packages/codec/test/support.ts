@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { ByteWriter, DecodeError, type Write } from '../src/index.js';
+import { ByteWriter, DecodeError, type Write } from '../src/index.ts';
 
 /** Encodes one value with a `Write` function. */
 export function bytesOf<T>(write: Write<T>, value: T): Uint8Array {

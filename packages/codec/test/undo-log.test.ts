@@ -1,6 +1,6 @@
 /** The digest of an undo log. Rollbacks are tested with the real sketches, in `tests/service`. */
 import { expect, test } from 'vitest';
-import { UndoLog } from '../src/undo-log.js';
+import { UndoLog } from '../src/undo-log.ts';
 
 const newLog = (): UndoLog => new UndoLog({ toBytes: () => Uint8Array.of(7) }, null, () => undefined);
 

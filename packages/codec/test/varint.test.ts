@@ -10,8 +10,8 @@ import {
   writeVarint,
   writeVarint64,
   writeZigzag,
-} from '../src/index.js';
-import { bytesOf, hex, refusal } from './support.js';
+} from '../src/index.ts';
+import { bytesOf, hex, refusal } from './support.ts';
 
 /** Reference implementation of LEB128 with bigints. */
 function leb128(value: bigint): Uint8Array {

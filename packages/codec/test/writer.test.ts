@@ -12,7 +12,7 @@ import {
   writeU8,
   writeU32,
   writeVarint,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 test('consecutive messages of any size are intact, for any initial chunk size', async () => {
   await fc.assert(

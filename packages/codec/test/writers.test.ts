@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { joinBytes, keepFrom, writeBytes, writerPool } from '../src/index.js';
+import { joinBytes, keepFrom, writeBytes, writerPool } from '../src/index.ts';
 
 describe('writerPool', () => {
   test('small messages share one writer, which is reset after an abandoned message', () => {

@@ -11,8 +11,8 @@ import {
   writeU64Lanes,
   writeVarint,
   writeVarint64,
-} from '../src/index.js';
-import { bytesOf } from './support.js';
+} from '../src/index.ts';
+import { bytesOf } from './support.ts';
 
 describe('from plain JavaScript', () => {
   test.each([

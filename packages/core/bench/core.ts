@@ -12,7 +12,7 @@ import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory, type Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { type SoloTypes, soloCore, soloLog } from './solo.js';
+import { type SoloTypes, soloCore, soloLog } from './solo.ts';
 
 const COMMAND_BYTES = 256;
 const FILE_BYTES = 64 << 20;

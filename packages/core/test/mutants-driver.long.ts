@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { driverMutants } from './mutants-driver.js';
+import { driverMutants } from './mutants-driver.ts';
 
 mutationTests(import.meta.url, driverMutants);

@@ -22,8 +22,8 @@ import type {
   Protocol,
   Rename,
   Send,
-} from '../src/index.js';
-import { Executor } from '../src/index.js';
+} from '../src/index.ts';
+import { Executor } from '../src/index.ts';
 
 export interface ScriptTypes {
   options: object;

@@ -3,11 +3,11 @@
  * Partial Synchrony* (1988), Table I.
  */
 import { integerWithin, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { hexagonAttack } from './adversary/hexagon-attack.js';
-import { type PhaseKingState, phaseKing } from './synchronous/phase-king.js';
-import type { Rounds } from './synchronous/rounds.js';
-import { type Execution, run } from './synchronous/run.js';
-import { signedMessages } from './synchronous/signed-messages.js';
+import { hexagonAttack } from './adversary/hexagon-attack.ts';
+import { type PhaseKingState, phaseKing } from './synchronous/phase-king.ts';
+import type { Rounds } from './synchronous/rounds.ts';
+import { type Execution, run } from './synchronous/run.ts';
+import { signedMessages } from './synchronous/signed-messages.ts';
 
 const OPTION_NAMES: OptionNames<BoundsOptions> = { model: true, fault: true, faults: true };
 

@@ -5,8 +5,8 @@
  * @module
  */
 
-export { type InRoundsOptions, type InRoundsState, inRounds, type RoundBytes } from './adapters/in-rounds.js';
-export { type ToProtocolOptions, toProtocol } from './adapters/rounds-protocol.js';
+export { type InRoundsOptions, type InRoundsState, inRounds, type RoundBytes } from './adapters/in-rounds.ts';
+export { type ToProtocolOptions, toProtocol } from './adapters/rounds-protocol.ts';
 export type {
   Decided,
   Keys,
@@ -15,28 +15,28 @@ export type {
   RoundsOptions,
   RoundsTypes,
   StartInput,
-} from './adapters/rounds-types.js';
-export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './adversary/exhaustive-search.js';
+} from './adapters/rounds-types.ts';
+export { type ExploreAllOptions, type ExploreAllResult, exploreAll } from './adversary/exhaustive-search.ts';
 export {
   type FindSuspectsOptions,
   type FindSuspectsResult,
   findSuspects,
   type OrderReport,
-} from './adversary/fault-attribution.js';
-export { type Counterexample, type HexagonOptions, hexagonAttack } from './adversary/hexagon-attack.js';
-export type { AdversaryView, Strategy, StrategyName } from './adversary/strategies.js';
-export { type BenOrMessage, type BenOrOptions, type Bit, benOr, type CoinSeed } from './asynchronous/ben-or.js';
+} from './adversary/fault-attribution.ts';
+export { type Counterexample, type HexagonOptions, hexagonAttack } from './adversary/hexagon-attack.ts';
+export type { AdversaryView, Strategy, StrategyName } from './adversary/strategies.ts';
+export { type BenOrMessage, type BenOrOptions, type Bit, benOr, type CoinSeed } from './asynchronous/ben-or.ts';
 export {
   type AgreementMessage,
   type BinaryAgreementOptions,
   binaryAgreement,
   type Coins,
-} from './asynchronous/binary-agreement.js';
-export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './asynchronous/common-coin.js';
-export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './asynchronous/exchange.js';
-export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from './asynchronous/reliable-broadcast.js';
-export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.js';
-export { GeneralsError, type GeneralsErrorCode } from './errors.js';
+} from './asynchronous/binary-agreement.ts';
+export { type CoinShare, type CoinShares, type DealOptions, dealCoins } from './asynchronous/common-coin.ts';
+export type { ExchangeFrame, ExchangeOptions, ExchangeTypes } from './asynchronous/exchange.ts';
+export { type BroadcastMessage, type BroadcastOptions, reliableBroadcast } from './asynchronous/reliable-broadcast.ts';
+export { type Bounds, type BoundsOptions, bounds, type Fault, type Model } from './bounds.ts';
+export { GeneralsError, type GeneralsErrorCode } from './errors.ts';
 export {
   type Attack,
   type QuorumKind,
@@ -44,15 +44,15 @@ export {
   type QuorumRegisterOptions,
   quorumRegister,
   type Version,
-} from './quorum-register.js';
-export { type OralOptions, type OralState, oralMessages, type Report } from './synchronous/oral-messages.js';
-export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './synchronous/phase-king.js';
-export type { Rounds, SendContext, Signature, Value } from './synchronous/rounds.js';
-export { type Execution, type RunOptions, run, type SentMessage } from './synchronous/run.js';
+} from './quorum-register.ts';
+export { type OralOptions, type OralState, oralMessages, type Report } from './synchronous/oral-messages.ts';
+export { type PhaseKingOptions, type PhaseKingState, phaseKing } from './synchronous/phase-king.ts';
+export type { Rounds, SendContext, Signature, Value } from './synchronous/rounds.ts';
+export { type Execution, type RunOptions, run, type SentMessage } from './synchronous/run.ts';
 export {
   type SignedOptions,
   type SignedOrder,
   type SignedState,
   signedMessages,
-} from './synchronous/signed-messages.js';
-export type { Verdict } from './synchronous/verdict.js';
+} from './synchronous/signed-messages.ts';
+export type { Verdict } from './synchronous/verdict.ts';

@@ -1,5 +1,5 @@
 import { type ByteReader, readString } from '@dsys/codec';
-import { GeneralsError } from './errors.js';
+import { GeneralsError } from './errors.ts';
 
 /**
  * Encodes a value as a JSON key. Throws a `GeneralsError` with the code `not-plain` for values that JSON would drop or

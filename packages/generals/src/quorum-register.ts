@@ -10,9 +10,9 @@
  * n.
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { subsets } from './adversary/exhaustive-search.js';
-import type { Value } from './synchronous/rounds.js';
-import { isValue } from './validation.js';
+import { subsets } from './adversary/exhaustive-search.ts';
+import type { Value } from './synchronous/rounds.ts';
+import { isValue } from './validation.ts';
 
 const OPTION_NAMES: OptionNames<QuorumRegisterOptions> = { kind: true, nodes: true, traitors: true, quorum: true };
 

@@ -1,5 +1,5 @@
 import { integerWithin, outOfRange, wrongType } from '@dsys/codec';
-import type { Rounds, Value } from './synchronous/rounds.js';
+import type { Rounds, Value } from './synchronous/rounds.ts';
 
 /** Maximum number of generals. */
 export const MAX_NODES = 64;

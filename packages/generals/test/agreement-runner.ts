@@ -1,8 +1,8 @@
 /** Runs binary agreement with Byzantine nodes, one seed at a time. */
 import { below, seededRandom } from '@dsys/core';
 import { expect } from 'vitest';
-import { binaryAgreement, dealCoins } from '../src/index.js';
-import { inAnyOrder, named } from './random-network.js';
+import { binaryAgreement, dealCoins } from '../src/index.ts';
+import { inAnyOrder, named } from './random-network.ts';
 
 export const dealt = (nodes, traitors, seed = 1, rounds = 12) => {
   const random = seededRandom(seed);

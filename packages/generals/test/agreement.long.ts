@@ -1,6 +1,6 @@
 /** Binary agreement with more message orders and more Byzantine nodes. */
 import { expect, test } from 'vitest';
-import { agreedValue } from './agreement-runner.js';
+import { agreedValue } from './agreement-runner.ts';
 
 test.each([
   [4, 1, 1000],

@@ -3,7 +3,7 @@
  * Nodes with the same bit are interchangeable, so a state counts the decided and undecided nodes for each bit. The
  * transitions use the package's own code.
  */
-import { proposalAfter, settle, thresholdsOf } from '../src/asynchronous/ben-or.js';
+import { proposalAfter, settle, thresholdsOf } from '../src/asynchronous/ben-or.ts';
 
 /** Undecided with 0, undecided with 1, decided 0, decided 1. */
 type State = readonly [number, number, number, number];

@@ -1,9 +1,9 @@
 import { below } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { benOrExchange } from '../src/asynchronous/ben-or.js';
-import { benOr, reliableBroadcast } from '../src/index.js';
-import { longest } from './ben-or-rounds.js';
-import { inAnyOrder, named } from './random-network.js';
+import { benOrExchange } from '../src/asynchronous/ben-or.ts';
+import { benOr, reliableBroadcast } from '../src/index.ts';
+import { longest } from './ben-or-rounds.ts';
+import { inAnyOrder, named } from './random-network.ts';
 
 test.each([
   [3, 5],

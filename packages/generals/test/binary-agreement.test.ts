@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { isDealt, openCoin } from '../src/asynchronous/common-coin.js';
-import { binaryAgreement } from '../src/index.js';
-import { agreedValue, dealt } from './agreement-runner.js';
-import { inAnyOrder, named } from './random-network.js';
+import { isDealt, openCoin } from '../src/asynchronous/common-coin.ts';
+import { binaryAgreement } from '../src/index.ts';
+import { agreedValue, dealt } from './agreement-runner.ts';
+import { inAnyOrder, named } from './random-network.ts';
 
 test('any f + 1 shares reveal the same coin, and both outcomes occur', () => {
   const hands = dealt(7, 2, 5, 100);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { bounds, exploreAll, findSuspects, signedMessages } from '../src/index.js';
+import { bounds, exploreAll, findSuspects, signedMessages } from '../src/index.ts';
 
 const MODELS = [
   'synchronous',

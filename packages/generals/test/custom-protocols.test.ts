@@ -1,6 +1,6 @@
 /** User-written protocols: correct ones must not be refuted, and incorrect ones must not pass. */
 import { expect, test } from 'vitest';
-import { exploreAll, hexagonAttack, run, signedMessages } from '../src/index.js';
+import { exploreAll, hexagonAttack, run, signedMessages } from '../src/index.ts';
 
 const signed = signedMessages({ traitors: 1 });
 

@@ -1,9 +1,9 @@
 import { simulate } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { benOr, binaryAgreement, reliableBroadcast } from '../src/index.js';
-import { dealt } from './agreement-runner.js';
-import { named } from './random-network.js';
-import { worldOf } from './simulations.js';
+import { benOr, binaryAgreement, reliableBroadcast } from '../src/index.ts';
+import { dealt } from './agreement-runner.ts';
+import { named } from './random-network.ts';
+import { worldOf } from './simulations.ts';
 
 const nodes = named(4);
 const hands = dealt(4, 1);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exploreAll, oralMessages, run, signedMessages } from '../src/index.js';
+import { exploreAll, oralMessages, run, signedMessages } from '../src/index.ts';
 
 const counts = ({ executions, agreementViolations, validityViolations }) => [
   executions,

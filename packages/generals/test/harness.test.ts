@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exploreAll, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
+import { exploreAll, oralMessages, phaseKing, run, signedMessages } from '../src/index.ts';
 
 /** One round: every node broadcasts its value and decides the majority. */
 const vote = {

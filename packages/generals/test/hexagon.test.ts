@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hexagonAttack, oralMessages, phaseKing, run, signedMessages } from '../src/index.js';
+import { hexagonAttack, oralMessages, phaseKing, run, signedMessages } from '../src/index.ts';
 
 /** One round: every node broadcasts its bit, then looks up the three bits in an eight-entry table. */
 const ruleOf = (table) => ({

@@ -1,6 +1,6 @@
 import { type PaxosCore, paxos } from '@dsys/paxos';
 import { expect, test } from 'vitest';
-import { hexagonAttack, inRounds, run } from '../src/index.js';
+import { hexagonAttack, inRounds, run } from '../src/index.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const protocol = paxos({ name: 'order', acceptors: nodes });

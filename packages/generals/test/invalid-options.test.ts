@@ -15,7 +15,7 @@ import {
   run,
   signedMessages,
   toProtocol,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const VALUES = [null, true, 'x', 7, 2n, {}, [], Symbol('x'), () => 1];
 const kings = phaseKing({ traitors: 1 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exploreAll, phaseKing, run } from '../src/index.js';
+import { exploreAll, phaseKing, run } from '../src/index.ts';
 
 test.each([
   [2, 5, 4],

@@ -1,9 +1,9 @@
 /** Checks this package's three cores against the properties that every `@dsys/core` protocol must satisfy. */
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index.js';
-import { dealt } from './agreement-runner.js';
-import { keys } from './keys.js';
+import { benOr, binaryAgreement, signedMessages, toProtocol } from '../src/index.ts';
+import { dealt } from './agreement-runner.ts';
+import { keys } from './keys.ts';
 
 describe('signed messages over a network pass the conformance test', () => {
   const subject = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { quorumRegister } from '../src/index.js';
+import { quorumRegister } from '../src/index.ts';
 
 test.each([
   ['masking', 1, 5, 4],

@@ -2,9 +2,9 @@ import { Driver, ManualClock } from '@dsys/core/driver';
 import { NO_FAULTS, simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { oralMessages, phaseKing, signedMessages, toProtocol } from '../src/index.js';
-import { keys } from './keys.js';
-import { worldOf } from './simulations.js';
+import { oralMessages, phaseKing, signedMessages, toProtocol } from '../src/index.ts';
+import { keys } from './keys.ts';
+import { worldOf } from './simulations.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 /** Bounded message delays and no other faults, so that the synchronous model holds. */

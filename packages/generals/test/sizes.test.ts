@@ -1,6 +1,6 @@
 /** The largest allowed sizes either finish quickly or fail with a specific error. */
 import { expect, test } from 'vitest';
-import { bounds, exploreAll, oralMessages, phaseKing, run } from '../src/index.js';
+import { bounds, exploreAll, oralMessages, phaseKing, run } from '../src/index.ts';
 
 test('too many sets of traitors are rejected before they are enumerated', () => {
   expect(() => exploreAll(phaseKing({ traitors: 1 }), { nodes: 64, traitors: 32 })).toThrow(

@@ -1,5 +1,5 @@
 /** `pnpm kernel`. */
-import { kernel, murmurKernel, xxh32Kernel } from './kernel.js';
+import { kernel, murmurKernel, xxh32Kernel } from './kernel.ts';
 
 kernel.write();
 murmurKernel.write();

@@ -10,7 +10,7 @@
  *     x >>> 33  low = xHigh >>> 1                       high = 0
  */
 
-import { withCode } from './errors.js';
+import { withCode } from './errors.ts';
 
 /** Returns 1 if the 32-bit addition `a + b = sum` overflowed. It is branchless, because the carry is unpredictable. */
 export const carry = (a: number, b: number, sum: number): number => ((a & b) | ((a | b) & ~sum)) >>> 31;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import * as hashes from '../src/index.js';
-import { anyText } from './inputs.js';
+import * as hashes from '../src/index.ts';
+import { anyText } from './inputs.ts';
 
 describe('lane and bigint variants', () => {
   const lanes = new Uint32Array(4);

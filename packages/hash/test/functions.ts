@@ -1,5 +1,5 @@
-import type { Key } from '../src/index.js';
-import * as hashes from '../src/index.js';
+import type { Key } from '../src/index.ts';
+import * as hashes from '../src/index.ts';
 
 /**
  * Every hash function by name, returning its result as text, with zero and non-zero seeds. `properties.test.ts` fails

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type HashedKey, hash, hashedLanes, isHashedKey, type Key, xxh64 } from '../src/index.js';
+import { type HashedKey, hash, hashedLanes, isHashedKey, type Key, xxh64 } from '../src/index.ts';
 
 const lanes = new Uint32Array(2);
 const asBigInt = (): bigint => (BigInt(lanes[1]!) << 32n) | BigInt(lanes[0]!);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { md5 } from '../src/index.js';
+import { md5 } from '../src/index.ts';
 
 test('MD5 counts the bits of more than 512 MiB in its second word', () => {
   const input = new Uint8Array(2 ** 29 + 3);

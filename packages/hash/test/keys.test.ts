@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
-import { hash, type Key, keyBytes, xxh32, xxh64 } from '../src/index.js';
-import { fromHex } from './inputs.js';
+import { hash, type Key, keyBytes, xxh32, xxh64 } from '../src/index.ts';
+import { fromHex } from './inputs.ts';
 
 const bytesOf = (key: Key): string => Buffer.from(keyBytes(key)).toString('hex');
 

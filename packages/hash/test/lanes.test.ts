@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { carry, mulHigh, multiply, mulWide, product } from '../src/lanes.js';
-import { borrow } from '../src/xxhash/xxh3-primitives.js';
+import { carry, mulHigh, multiply, mulWide, product } from '../src/lanes.ts';
+import { borrow } from '../src/xxhash/xxh3-primitives.ts';
 
 /** 32-bit patterns, with those at which carries run through whole lanes more often than chance would have them. */
 const lane = fc.oneof(

@@ -12,8 +12,8 @@ import {
   md5Lanes,
   murmur2,
   murmur3_x86_32,
-} from '../src/index.js';
-import { fromHex, truthOf } from './inputs.js';
+} from '../src/index.ts';
+import { fromHex, truthOf } from './inputs.ts';
 
 const keys = truthOf('ketama/keys');
 const bytesFile = truthOf('ketama/libhashkit-bytes');

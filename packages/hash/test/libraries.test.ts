@@ -15,7 +15,7 @@ import {
   xxh3,
   xxh32,
   xxh64,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const bytes = fc.uint8Array({ maxLength: 400 });
 

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { withHashKernel } from '../src/batch/index.js';
-import { type Key, murmur3_x64_128, murmur64a } from '../src/index.js';
-import { murmurKernel } from '../src/murmur/murmur-kernel.js';
-import { anyText } from './inputs.js';
+import { withHashKernel } from '../src/batch/index.ts';
+import { type Key, murmur3_x64_128, murmur64a } from '../src/index.ts';
+import { murmurKernel } from '../src/murmur/murmur-kernel.ts';
+import { anyText } from './inputs.ts';
 
 test('WebAssembly and TypeScript agree on any key and any seed, also around the longest key that the module takes', async () => {
   const around = fc.integer({ min: 1015, max: 1035 }).map((length) => new Uint8Array(length).fill(length));

@@ -15,8 +15,8 @@ import {
   md5Lanes,
   sdbm,
   wt6,
-} from '../src/index.js';
-import { truthOf } from './inputs.js';
+} from '../src/index.ts';
+import { truthOf } from './inputs.ts';
 
 const haproxy = truthOf('ketama/haproxy');
 const keys = truthOf('ketama/keys');

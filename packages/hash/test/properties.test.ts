@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import * as hashes from '../src/index.js';
-import { functions, others } from './functions.js';
-import { anyText, utf8 } from './inputs.js';
+import * as hashes from '../src/index.ts';
+import { functions, others } from './functions.ts';
+import { anyText, utf8 } from './inputs.ts';
 
 const names = Object.keys(functions);
 

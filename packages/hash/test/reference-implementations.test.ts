@@ -4,8 +4,8 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type ByteSign, crc16, crc16Uncut, fnv1_64, fnv1a_64, hsieh, xxh3_128 } from '../src/index.js';
-import { fromHex, vectorInput } from './inputs.js';
+import { type ByteSign, crc16, crc16Uncut, fnv1_64, fnv1a_64, hsieh, xxh3_128 } from '../src/index.ts';
+import { fromHex, vectorInput } from './inputs.ts';
 
 const bytes = fc.uint8Array({ maxLength: 80 });
 const signed = (byte: number, sign: ByteSign): bigint => BigInt(sign === 'signed' ? (byte << 24) >> 24 : byte);

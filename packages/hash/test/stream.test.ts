@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { xxh32, xxh64 } from '../src/index.js';
-import { type ByteChunks, createXxh32, createXxh64, xxh32Stream, xxh64Stream } from '../src/stream/index.js';
+import { xxh32, xxh64 } from '../src/index.ts';
+import { type ByteChunks, createXxh32, createXxh64, xxh32Stream, xxh64Stream } from '../src/stream/index.ts';
 
 const input = Uint8Array.from({ length: 200_000 }, (_, i) => (i * 7919) >>> 3);
 

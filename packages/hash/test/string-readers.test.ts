@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { utf8 } from './inputs.js';
+import { utf8 } from './inputs.ts';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 1);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
@@ -14,8 +14,8 @@ const REPLAY = `DSYS_SEED=${seed} npx vitest run test/string-readers.test.ts`;
 async function load(userAgent: string) {
   vi.resetModules();
   vi.stubGlobal('navigator', { userAgent });
-  const hash = await import('../src/index.js');
-  const { withHashKernel } = await import('../src/batch/index.js');
+  const hash = await import('../src/index.ts');
+  const { withHashKernel } = await import('../src/batch/index.ts');
   vi.unstubAllGlobals();
 
   const hashesOf = (key: string | Uint8Array, hashSeed: bigint) => [

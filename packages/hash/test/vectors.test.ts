@@ -9,8 +9,8 @@ import {
   xxh3_128,
   xxh32,
   xxh64,
-} from '../src/index.js';
-import { hex, truthOf, vectorInput } from './inputs.js';
+} from '../src/index.ts';
+import { hex, truthOf, vectorInput } from './inputs.ts';
 
 const murmur = truthOf('hash-vectors/murmur');
 const xxhash = truthOf('hash-vectors/xxhash');

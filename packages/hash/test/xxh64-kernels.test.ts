@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type HashKernel, withHashKernel } from '../src/batch/index.js';
-import { hashedLanes, type Key, xxh64, xxh64Bytes } from '../src/index.js';
-import { fallbackKernel } from '../src/xxhash/xxh64-fallback.js';
-import { bytesToWords } from '../src/xxhash/xxh64-kernel.js';
-import { anyText, hex, truthOf, vectorInput } from './inputs.js';
+import { type HashKernel, withHashKernel } from '../src/batch/index.ts';
+import { hashedLanes, type Key, xxh64, xxh64Bytes } from '../src/index.ts';
+import { fallbackKernel } from '../src/xxhash/xxh64-fallback.ts';
+import { bytesToWords } from '../src/xxhash/xxh64-kernel.ts';
+import { anyText, hex, truthOf, vectorInput } from './inputs.ts';
 
 const everyLength = truthOf('hash-vectors/xxhash-every-length');
 

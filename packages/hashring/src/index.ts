@@ -5,32 +5,32 @@
  * `@dsys/hashring/compat`. `@dsys/hashring/pool` adds clients, health checks and failover.
  */
 
-export { type DiffOptions, diff, type PlanSide } from './analysis/diff.js';
-export type { Explanation, RingPoint } from './analysis/explain.js';
-export type { NodeShare, Ownership, RingRange, ZoneShare } from './analysis/ownership.js';
-export { type Copy, type Flow, MigrationPlan, type PlanJson, type PlanRange } from './analysis/plan.js';
-export { RingError, type RingErrorCode } from './errors.js';
-export type { Member, RingNode, RingNodeObject } from './node.js';
-export type { Capabilities, OwnersOptions, Placement, Ranked, Removable, Skip, Weighted } from './placement.js';
-export type { NodeMovement, RingChange, RingPreview } from './ring/change.js';
-export type { RingOptions } from './ring/core-ring.js';
-export type { Bounds, Key, RingDialect, Search, Ties } from './ring/dialect.js';
-export { type RingChanged, RingManager } from './ring/manager.js';
-export { type RestoreOptions, Ring } from './ring/ring.js';
-export type { RingJson } from './ring/ring-bytes.js';
+export { type DiffOptions, diff, type PlanSide } from './analysis/diff.ts';
+export type { Explanation, RingPoint } from './analysis/explain.ts';
+export type { NodeShare, Ownership, RingRange, ZoneShare } from './analysis/ownership.ts';
+export { type Copy, type Flow, MigrationPlan, type PlanJson, type PlanRange } from './analysis/plan.ts';
+export { RingError, type RingErrorCode } from './errors.ts';
+export type { Member, RingNode, RingNodeObject } from './node.ts';
+export type { Capabilities, OwnersOptions, Placement, Ranked, Removable, Skip, Weighted } from './placement.ts';
+export type { NodeMovement, RingChange, RingPreview } from './ring/change.ts';
+export type { RingOptions } from './ring/core-ring.ts';
+export type { Bounds, Key, RingDialect, Search, Ties } from './ring/dialect.ts';
+export { type RingChanged, RingManager } from './ring/manager.ts';
+export { type RestoreOptions, Ring } from './ring/ring.ts';
+export type { RingJson } from './ring/ring-bytes.ts';
 export {
   type AcquireOptions,
   type BoundedLoads,
   type BoundedOptions,
   bounded,
   type Lease,
-} from './strategies/bounded.js';
-export { Jump, jumpHash } from './strategies/jump.js';
-export { JumpBack, jumpBackHashSplitMix64, jumpBackHashXorshiftL7R9 } from './strategies/jump-back.js';
-export { Maglev, type MaglevOptions } from './strategies/maglev.js';
-export type { Hash64, NumberedNode } from './strategies/numbered.js';
-export { Rendezvous } from './strategies/rendezvous.js';
+} from './strategies/bounded.ts';
+export { Jump, jumpHash } from './strategies/jump.ts';
+export { JumpBack, jumpBackHashSplitMix64, jumpBackHashXorshiftL7R9 } from './strategies/jump-back.ts';
+export { Maglev, type MaglevOptions } from './strategies/maglev.ts';
+export type { Hash64, NumberedNode } from './strategies/numbered.ts';
+export { Rendezvous } from './strategies/rendezvous.ts';
 
 // Internal exports, which are not a stable API.
 
-export type { BadOption } from './errors.js';
+export type { BadOption } from './errors.ts';

@@ -1,6 +1,6 @@
-import { wrongType } from './errors.js';
-import type { RingNode } from './node.js';
-import type { Key } from './ring/dialect.js';
+import { wrongType } from './errors.ts';
+import type { RingNode } from './node.ts';
+import type { Key } from './ring/dialect.ts';
 
 /**
  * The common interface of all placement strategies. Every process with the same nodes assigns a key to the same node.

@@ -1,5 +1,5 @@
 import { copyString } from '@dsys/hash';
-import { RingError, resolveStructureOptions, wrongType } from './errors.js';
+import { RingError, resolveStructureOptions, wrongType } from './errors.ts';
 import {
   checkedWeight,
   checkTrimmed,
@@ -8,8 +8,8 @@ import {
   memberOf,
   type RingNode,
   type RingNodeObject,
-} from './node.js';
-import type { RingChange } from './ring/change.js';
+} from './node.ts';
+import type { RingChange } from './ring/change.ts';
 
 /** An entry in a strategy's node list (`Roster`). */
 export interface Entry<N extends RingNode> {

@@ -9,7 +9,7 @@ import {
   Ring,
   type RingJson,
   RingManager,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const ring = Ring.of([{ id: 'a' }, { id: 'b', weight: 2 }, { id: 'c' }]);
 /** Captures a ring's state, to check that a failed call leaves it unchanged. */

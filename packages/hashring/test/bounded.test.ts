@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { bounded, type Lease, Ring, type RingNodeObject } from '../src/index.js';
-import { holds, keysOf, nodesOf } from './properties.js';
+import { bounded, type Lease, Ring, type RingNodeObject } from '../src/index.ts';
+import { holds, keysOf, nodesOf } from './properties.ts';
 
 type Step =
   | { readonly type: 'acquire'; readonly key: number }

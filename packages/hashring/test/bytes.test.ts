@@ -5,9 +5,9 @@ import { type CodecUnderTest, codecLaws, insideEnvelope } from '@dsys/codec/test
 import { xxh64 } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Member, Ring, type RingDialect, type RingError, type RingJson } from '../src/index.js';
-import { readRingBytes, ringBytes, type StoredRing } from '../src/ring/ring-bytes.js';
-import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
+import { type Member, Ring, type RingDialect, type RingError, type RingJson } from '../src/index.ts';
+import { readRingBytes, ringBytes, type StoredRing } from '../src/ring/ring-bytes.ts';
+import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.ts';
 
 const small = { pointsPerNode: 4, weightUnit: 1 };
 const { dialect: own } = Ring.of(['a']);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Ring } from '../src/index.js';
-import { keysOf } from './properties.js';
+import { Ring } from '../src/index.ts';
+import { keysOf } from './properties.ts';
 
 const named = (count: number, set = 0): string[] => Array.from({ length: count }, (_, i) => `s${set}-node-${i}`);
 const mean = (list: readonly number[]): number => list.reduce((sum, x) => sum + x, 0) / list.length;

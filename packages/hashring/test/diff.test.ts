@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
-import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
+import { diff, MigrationPlan, Ring, type RingDialect, type RingNodeObject } from '../src/index.ts';
+import { anyWeight, holds, keysOf, nodesOf } from './properties.ts';
 
 const own = Ring.of(['a']).dialect;
 const keys = keysOf(150);

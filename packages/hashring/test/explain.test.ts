@@ -1,7 +1,7 @@
 import { xxh32 } from '@dsys/hash';
 import { expect, test } from 'vitest';
-import { Ring } from '../src/index.js';
-import { keysOf } from './properties.js';
+import { Ring } from '../src/index.ts';
+import { keysOf } from './properties.ts';
 
 test('explain reports the position, point, virtual node and distance', () => {
   const ring = Ring.of(['a', 'b', 'c'], { pointsPerNode: 4 });

@@ -8,9 +8,9 @@ import {
   jumpBackHashXorshiftL7R9,
   jumpHash,
   type NumberedNode,
-} from '../src/index.js';
-import { read } from './compat/ground-truth.js';
-import { holds, keysOf } from './properties.js';
+} from '../src/index.ts';
+import { read } from './compat/ground-truth.ts';
+import { holds, keysOf } from './properties.ts';
 
 interface Vectors {
   readonly hash: readonly string[];

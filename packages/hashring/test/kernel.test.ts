@@ -1,11 +1,11 @@
 /** Where WebAssembly is forbidden, the JavaScript loops must build the same tables as the kernel. */
 import * as fc from 'fast-check';
 import { beforeAll, expect, test, vi } from 'vitest';
-import { Ring } from '../src/index.js';
-import type { Ties } from '../src/ring/dialect.js';
-import { sortInKernel } from '../src/ring/kernel.js';
-import * as points from '../src/ring/points.js';
-import { holds } from './properties.js';
+import { Ring } from '../src/index.ts';
+import type { Ties } from '../src/ring/dialect.ts';
+import { sortInKernel } from '../src/ring/kernel.ts';
+import * as points from '../src/ring/points.ts';
+import { holds } from './properties.ts';
 
 const NODES = ['a', 'b', 'größe'];
 let fallback: typeof points;
@@ -24,8 +24,8 @@ beforeAll(async () => {
     throw new EvalError('refused by the Content Security Policy');
   }
   vi.resetModules();
-  const lean = await import('../src/ring/lean.js');
-  fallback = await import('../src/ring/points.js');
+  const lean = await import('../src/ring/lean.ts');
+  fallback = await import('../src/ring/points.ts');
 
   vi.stubGlobal('WebAssembly', { Module });
   try {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { Ring } from '../src/index.js';
-import * as lean from '../src/ring/lean.js';
-import { keysOf } from './properties.js';
+import { Ring } from '../src/index.ts';
+import * as lean from '../src/ring/lean.ts';
+import { keysOf } from './properties.ts';
 
 test('the lean ring places every key like the full ring, after every change', () => {
   const nodes = [

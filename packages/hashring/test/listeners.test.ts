@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { Ring, RingManager } from '../src/index.js';
-import { openPool } from '../src/pool/index.js';
+import { Ring, RingManager } from '../src/index.ts';
+import { openPool } from '../src/pool/index.ts';
 
 test('a pool calls a function once per event, asynchronously, until its last subscription ends', async () => {
   const pool = openPool({ nodes: ['a'], open: (id) => id });

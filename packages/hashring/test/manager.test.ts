@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Ring, type RingChanged, RingManager } from '../src/index.js';
+import { Ring, type RingChanged, RingManager } from '../src/index.ts';
 
 const manager = () => new RingManager(Ring.of(['a', 'b', 'c']));
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Ring } from '../src/index.js';
+import { Ring } from '../src/index.ts';
 
 test("another library's name for an option throws with our name, and a node may have any field", () => {
   expect(() => Ring.of(['a'], { vnodes: 10 })).toThrow('Did you mean "pointsPerNode"?');

@@ -1,9 +1,9 @@
 import { ByteWriter, sealEnvelope, writeF64, writeString, writeVarint } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
-import * as compat from '../src/compat/index.js';
-import { Maglev, Ring } from '../src/index.js';
-import { Ring as LeanRing } from '../src/ring/lean.js';
-import { minPointsOf } from '../src/ring/point-limit.js';
+import * as compat from '../src/compat/index.ts';
+import { Maglev, Ring } from '../src/index.ts';
+import { Ring as LeanRing } from '../src/ring/lean.ts';
+import { minPointsOf } from '../src/ring/point-limit.ts';
 
 const TOO_MANY = 'number of points must be at most 8388608';
 /** With this many points per node, 128 nodes fill a ring. */

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Ring, type RingDialect, type RingNodeObject } from '../src/index.js';
-import { preferenceList } from '../src/preference.js';
-import { holds, keysOf, nodesOf } from './properties.js';
+import { Ring, type RingDialect, type RingNodeObject } from '../src/index.ts';
+import { preferenceList } from '../src/preference.ts';
+import { holds, keysOf, nodesOf } from './properties.ts';
 
 const keys = keysOf(40);
 const own = Ring.of(['a']).dialect;

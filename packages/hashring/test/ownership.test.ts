@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Ring, type RingDialect } from '../src/index.js';
-import { anyWeight, holds, keysOf, nodesOf } from './properties.js';
+import { Ring, type RingDialect } from '../src/index.ts';
+import { anyWeight, holds, keysOf, nodesOf } from './properties.ts';
 
 const own = Ring.of(['a']).dialect;
 const searches = ['at-or-above', 'above', 'nearest'] as const;

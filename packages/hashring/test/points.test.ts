@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Search, Ties } from '../src/ring/dialect.js';
-import { mergedTable, type PointTable, runOf, tableOf } from '../src/ring/points.js';
-import { Walk } from '../src/ring/walk.js';
-import { holds } from './properties.js';
+import type { Search, Ties } from '../src/ring/dialect.ts';
+import { mergedTable, type PointTable, runOf, tableOf } from '../src/ring/points.ts';
+import { Walk } from '../src/ring/walk.ts';
+import { holds } from './properties.ts';
 
 /** Positions that collide, crowd and lie at both ends. */
 const anyPosition = fc.oneof(

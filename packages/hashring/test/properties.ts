@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import type { RingNodeObject } from '../src/index.js';
+import type { RingNodeObject } from '../src/index.ts';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 3);
 /** `npm test` checks the first quarter of the examples, and `properties.long.ts` all of them. */

@@ -1,7 +1,7 @@
 import { Ring } from '@dsys/hashring';
 import { expect, test } from 'vitest';
-import { CoreRing } from '../src/ring/core-ring.js';
-import { Recent } from '../src/ring/recent.js';
+import { CoreRing } from '../src/ring/core-ring.ts';
+import { Recent } from '../src/ring/recent.ts';
 
 const NODES = Array.from({ length: 20 }, (_, i) => `node-${i}`);
 const keys = (count: number, of: string): string[] => Array.from({ length: count }, (_, i) => `${of}:${i}`);

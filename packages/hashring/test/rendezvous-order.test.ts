@@ -1,10 +1,10 @@
 import { xxh32 } from '@dsys/hash';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { Rendezvous, type RingNodeObject } from '../src/index.js';
-import { preferenceList } from '../src/preference.js';
-import { RING_SEED } from '../src/ring/dialect.js';
-import { Roster } from '../src/roster.js';
-import { randomOf } from './pool/harness.js';
+import { Rendezvous, type RingNodeObject } from '../src/index.ts';
+import { preferenceList } from '../src/preference.ts';
+import { RING_SEED } from '../src/ring/dialect.ts';
+import { Roster } from '../src/roster.ts';
+import { randomOf } from './pool/harness.ts';
 
 /** Pairs of IDs with the same hash, whose scores tie for every key if their weights are equal. */
 const TIED = [

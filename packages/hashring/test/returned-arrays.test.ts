@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { compare, EnvoyMaglev, evenSlots, KafkaPartitions, RedisCluster } from '../src/compat/index.js';
-import { bounded, diff, Jump, JumpBack, Maglev, Rendezvous, Ring } from '../src/index.js';
-import { Ring as LeanRing } from '../src/ring/lean.js';
+import { compare, EnvoyMaglev, evenSlots, KafkaPartitions, RedisCluster } from '../src/compat/index.ts';
+import { bounded, diff, Jump, JumpBack, Maglev, Rendezvous, Ring } from '../src/index.ts';
+import { Ring as LeanRing } from '../src/ring/lean.ts';
 
 const KEYS = Array.from({ length: 50 }, (_, i) => `user:${i}`);
 const ids = () => ['a', 'b', 'c', 'd'];

@@ -1,8 +1,8 @@
 import { xxh32 } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Ring, type RingNodeObject } from '../src/index.js';
-import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
+import { Ring, type RingNodeObject } from '../src/index.ts';
+import { anyId, anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.ts';
 
 const idOf = (node: RingNodeObject): string => node.id;
 const small = { pointsPerNode: 16, weightUnit: 1 };

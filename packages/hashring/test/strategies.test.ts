@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Maglev, Rendezvous, Ring, type RingNodeObject } from '../src/index.js';
-import { filledTable } from '../src/strategies/maglev-table.js';
-import { minusLog } from '../src/strategies/minus-log.js';
-import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.js';
+import { Maglev, Rendezvous, Ring, type RingNodeObject } from '../src/index.ts';
+import { filledTable } from '../src/strategies/maglev-table.ts';
+import { minusLog } from '../src/strategies/minus-log.ts';
+import { anyWeight, holds, keysOf, nodesOf, shuffled } from './properties.ts';
 
 const keys = keysOf(300);
 const countsOf = (owners: readonly (string | RingNodeObject)[]): Map<string, number> => {

@@ -10,7 +10,7 @@ import {
   Rendezvous,
   Ring,
   type Weighted,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const ring = Ring.of(['a', 'b', 'c']);
 const rendezvous = Rendezvous.of(['a', 'b', 'c']);

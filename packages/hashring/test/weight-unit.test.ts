@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { nginx } from '../src/compat/index.js';
-import { Ring, RingManager } from '../src/index.js';
-import { Ring as Lean } from '../src/ring/lean.js';
+import { nginx } from '../src/compat/index.ts';
+import { Ring, RingManager } from '../src/index.ts';
+import { Ring as Lean } from '../src/ring/lean.ts';
 
 const servers = (count: number, weight: number) =>
   Array.from({ length: count }, (_, i) => ({ id: `server-${i + 1}`, weight }));

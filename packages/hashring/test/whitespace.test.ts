@@ -1,9 +1,9 @@
 /** Whitespace around an ID or zone, as after splitting a list at its commas. */
 import { expect, test } from 'vitest';
-import * as compat from '../src/compat/index.js';
-import { Jump, JumpBack, Maglev, Rendezvous, Ring, RingManager } from '../src/index.js';
-import { openPool } from '../src/pool/index.js';
-import { Ring as Lean } from '../src/ring/lean.js';
+import * as compat from '../src/compat/index.ts';
+import { Jump, JumpBack, Maglev, Rendezvous, Ring, RingManager } from '../src/index.ts';
+import { openPool } from '../src/pool/index.ts';
+import { Ring as Lean } from '../src/ring/lean.ts';
 
 const { EnvoyMaglev, evenSlots, KafkaPartitions, NpmHashring, nodesOf, RedisCluster } = compat;
 const PADDED = ['a', ' redis://b/secret', 'c\r'];

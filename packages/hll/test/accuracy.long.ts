@@ -3,7 +3,7 @@
  * p = 14. Figures are printed. `DSYS_SCALE` above 1 tries other seeds.
  */
 import { test } from 'vitest';
-import { hyperLogLogAccuracy, ultraLogLogAccuracy } from './accuracy.js';
+import { hyperLogLogAccuracy, ultraLogLogAccuracy } from './accuracy.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -1,6 +1,6 @@
 /** The short form: wide bounds, few trials. The long form is `accuracy.long.ts`. */
 import { test } from 'vitest';
-import { hyperLogLogAccuracy, ultraLogLogAccuracy } from './accuracy.js';
+import { hyperLogLogAccuracy, ultraLogLogAccuracy } from './accuracy.ts';
 
 // Four standard errors of a bias at these numbers of trials, and of a root mean square.
 test('HyperLogLog at p = 10: no bias and no bump from 1 to 10^6 items, nor at 2.5 m', () => {

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { hash4jState, hyperLogLogOfHash4j } from '../src/compat/hash4j/index.js';
-import { tokenCapacity } from '../src/hyperloglog/sparse.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { checkpointsUpTo, Errors, play } from './register-simulation.js';
+import { hash4jState, hyperLogLogOfHash4j } from '../src/compat/hash4j/index.ts';
+import { tokenCapacity } from '../src/hyperloglog/sparse.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { checkpointsUpTo, Errors, play } from './register-simulation.ts';
 
 export interface Campaign {
   readonly precision: number;

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { sealEnvelope } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { hllOf, ullOf } from './codecs.js';
-import { toHex } from './support.js';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { hllOf, ullOf } from './codecs.ts';
+import { toHex } from './support.ts';
 
 /** Fixtures written by version 0.1.0. Every later version must read and reproduce them. */
 const frozen = (name: string): Uint8Array => new Uint8Array(readFileSync(new URL(`./frozen/${name}`, import.meta.url)));

@@ -1,11 +1,11 @@
 /** Our stored forms as `@dsys/codec/testing` takes them, and every reader of bytes from outside, for those who attack them. */
 import { type CodecUnderTest, insideEnvelope } from '@dsys/codec/testing';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { keys } from './support.ts';
 
 export const hllOf = (n: number, precision: number, hash: 'xxh64' | 'other' = 'xxh64'): HyperLogLog => {
   const sketch = HyperLogLog.create({ precision, hash });

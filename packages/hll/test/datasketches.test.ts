@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { DataSketchesHyperLogLog, type DataSketchesType } from '../src/compat/datasketches/index.js';
-import { keys, OTHERS, othersFile, toHex, vector, vectorJson } from './support.js';
+import { DataSketchesHyperLogLog, type DataSketchesType } from '../src/compat/datasketches/index.ts';
+import { keys, OTHERS, othersFile, toHex, vector, vectorJson } from './support.ts';
 
 interface Made {
   readonly file: string;

@@ -5,8 +5,8 @@
 import { hash } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fromTransferable, HyperLogLog, joint, toTransferable, UltraLogLog } from '../src/index.js';
-import { HyperLogLog as Lean } from '../src/lean.js';
+import { fromTransferable, HyperLogLog, joint, toTransferable, UltraLogLog } from '../src/index.ts';
+import { HyperLogLog as Lean } from '../src/lean.ts';
 
 const filled = (from: number, to: number): HyperLogLog => {
   const sketch = HyperLogLog.create({ precision: 8 });

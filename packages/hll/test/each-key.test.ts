@@ -1,10 +1,10 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import { expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { keys } from './support.ts';
 
 test.each([
   ['Redis', () => RedisHyperLogLog.create()],

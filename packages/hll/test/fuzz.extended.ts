@@ -1,7 +1,7 @@
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { hllCodec, readers, ullCodec } from './codecs.js';
-import { attack } from './fuzz.js';
+import { hllCodec, readers, ullCodec } from './codecs.ts';
+import { attack } from './fuzz.ts';
 
 describe('stored forms keep the laws of a codec', () => {
   for (const law of codecLaws(hllCodec, { runs: 1000 })) test(`HyperLogLog: ${law.name}`, () => void law.check());

@@ -1,7 +1,7 @@
 import { checkCodec } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
-import { hllCodec, readers, ullCodec } from './codecs.js';
-import { attack } from './fuzz.js';
+import { hllCodec, readers, ullCodec } from './codecs.ts';
+import { attack } from './fuzz.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -1,7 +1,7 @@
 import { isDecodeError } from '@dsys/codec';
 import { expect } from 'vitest';
-import type { Reader } from './codecs.js';
-import { generator } from './support.js';
+import type { Reader } from './codecs.ts';
+import { generator } from './support.ts';
 
 /**
  * Random edits of good bytes, cut, lengthened, and bytes from nowhere: each is rejected by a `DecodeError`, or read as

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { feed, hex, toHex, vectorJson } from './support.js';
+import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { feed, hex, toHex, vectorJson } from './support.ts';
 
 interface Vectors {
   ultraloglog: { p: number; n: number; fgra: number; ml: number; martingale: number; state: string }[];

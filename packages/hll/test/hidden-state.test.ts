@@ -1,8 +1,8 @@
 /** What no estimate shows at once: sums that are stored, ranks that are clipped. */
 import { expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { keys } from './support.ts';
 
 test('DataSketches: the sums that a sketch out of order stores are those of its registers, also after more items', () => {
   const sketch = DataSketchesHyperLogLog.create({ precision: 8 });

@@ -1,10 +1,10 @@
 import { hash } from '@dsys/hash';
 import { packKeys, withHashKernel } from '@dsys/hash/batch';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Registers } from '../src/hyperloglog/registers.js';
-import { Tokens } from '../src/hyperloglog/sparse.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { feed, keys } from './support.js';
+import { Registers } from '../src/hyperloglog/registers.ts';
+import { Tokens } from '../src/hyperloglog/sparse.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { feed, keys } from './support.ts';
 
 const of = (elements: Iterable<string | number>, precision = 14): HyperLogLog => {
   const sketch = HyperLogLog.create({ precision });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog, intersection, type Joinable, jaccard, joint, UltraLogLog } from '../src/index.js';
-import { generator, keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog, intersection, type Joinable, jaccard, joint, UltraLogLog } from '../src/index.ts';
+import { generator, keys } from './support.ts';
 
 const of = (from: number, to: number, precision = 12): HyperLogLog => {
   const sketch = HyperLogLog.create({ precision });

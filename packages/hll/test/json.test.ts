@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import * as lean from '../src/lean.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import * as lean from '../src/lean.ts';
 
 interface Sketch {
   add(key: string): unknown;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { kernel } from '../kernel/kernel.js';
+import { kernel } from '../kernel/kernel.ts';
 
 test('the embedded WebAssembly is what its source compiles to', () => {
   const committed = readFileSync(new URL('../src/hyperloglog/kernel.bytes.ts', import.meta.url), 'utf8');

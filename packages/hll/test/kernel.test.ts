@@ -1,9 +1,9 @@
 import { withHashKernel } from '@dsys/hash/batch';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { KERNEL } from '../src/hyperloglog/kernel.bytes.js';
-import { HyperLogLog } from '../src/index.js';
-import { generator } from './support.js';
+import { KERNEL } from '../src/hyperloglog/kernel.bytes.ts';
+import { HyperLogLog } from '../src/index.ts';
+import { generator } from './support.ts';
 
 test('the embedded WebAssembly is small', () => {
   expect(Buffer.from(KERNEL, 'base64').length).toBeLessThan(1024);

@@ -6,8 +6,8 @@ import {
   PostgresHyperLogLog,
   type PostgresParameters,
   smallint,
-} from '../src/compat/postgres/index.js';
-import { hex, keys, toHex, vectorJson } from './support.js';
+} from '../src/compat/postgres/index.ts';
+import { hex, keys, toHex, vectorJson } from './support.ts';
 
 interface Vectors {
   sketches: {

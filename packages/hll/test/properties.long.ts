@@ -1,2 +1,2 @@
 /** Runs the property tests with eight times as many examples, times `DSYS_SCALE`. `DSYS_SEED` chooses others. */
-import './properties.test.js';
+import './properties.test.ts';

@@ -1,11 +1,11 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { anyRange, holds } from './properties.js';
-import { keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { anyRange, holds } from './properties.ts';
+import { keys } from './support.ts';
 
 /** What all sketches share, with the state that their laws are about. */
 interface Lawful {

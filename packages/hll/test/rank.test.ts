@@ -1,9 +1,9 @@
 /** Where hashes land, against the definition in arithmetic of 64 bits: also those that no test key ever has. */
 import { describe, expect, test } from 'vitest';
-import { leadingZeros, MAX_ZEROS, rankOf, rankOfToken, tokenOf, zerosAbove } from '../src/hyperloglog/rank.js';
-import { Registers } from '../src/hyperloglog/registers.js';
-import { UltraRegisters } from '../src/ultraloglog/registers.js';
-import { generator, splitmix64 } from './support.js';
+import { leadingZeros, MAX_ZEROS, rankOf, rankOfToken, tokenOf, zerosAbove } from '../src/hyperloglog/rank.ts';
+import { Registers } from '../src/hyperloglog/registers.ts';
+import { UltraRegisters } from '../src/ultraloglog/registers.ts';
+import { generator, splitmix64 } from './support.ts';
 
 const low = (hash: bigint): number => Number(hash & 0xffff_ffffn);
 const high = (hash: bigint): number => Number(hash >> 32n);

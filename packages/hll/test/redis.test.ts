@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog } from '../src/index.js';
-import { keys, vector, vectorJson } from './support.js';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog } from '../src/index.ts';
+import { keys, vector, vectorJson } from './support.ts';
 
 interface Vectors {
   hll: { n: number; encoding: 'sparse' | 'dense'; pfcount: number; file: string }[];

@@ -3,8 +3,8 @@
  * that changes anything comes after a wait that is geometric in the probability q = Σ 2^−register / m, hits a register in
  * proportion to 2^−register, and raises it by a geometric step. Written from that model, apart from what it tests.
  */
-import type { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { generator } from './support.js';
+import type { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { generator } from './support.ts';
 
 export interface Trial {
   readonly precision: number;

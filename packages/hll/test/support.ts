@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import type { HyperLogLog, UltraLogLog } from '../src/index.js';
+import type { HyperLogLog, UltraLogLog } from '../src/index.ts';
 
 /** A file of `test/vectors`. */
 export function vector(path: string): Uint8Array {

@@ -3,18 +3,18 @@
  * properties.
  */
 import { expect, test, vi } from 'vitest';
-import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.js';
-import { PostgresHyperLogLog } from '../src/compat/postgres/index.js';
-import { RedisHyperLogLog } from '../src/compat/redis/index.js';
-import { HyperLogLog, joint, UltraLogLog } from '../src/index.js';
-import { keys } from './support.js';
+import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
+import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
+import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
+import { HyperLogLog, joint, UltraLogLog } from '../src/index.ts';
+import { keys } from './support.ts';
 
 vi.resetModules();
 const other = {
-  ...(await import('../src/index.js')),
-  ...(await import('../src/compat/redis/index.js')),
-  ...(await import('../src/compat/postgres/index.js')),
-  ...(await import('../src/compat/datasketches/index.js')),
+  ...(await import('../src/index.ts')),
+  ...(await import('../src/compat/redis/index.ts')),
+  ...(await import('../src/compat/postgres/index.ts')),
+  ...(await import('../src/compat/datasketches/index.ts')),
 };
 
 interface Mergeable {

@@ -1,9 +1,9 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
 import { expect, test } from 'vitest';
-import { HyperLogLog, UltraLogLog } from '../src/index.js';
-import { seen, union } from '../src/ultraloglog/registers.js';
-import { keys } from './support.js';
+import { HyperLogLog, UltraLogLog } from '../src/index.ts';
+import { seen, union } from '../src/ultraloglog/registers.ts';
+import { keys } from './support.ts';
 
 const of = (from: number, to: number, precision = 10): UltraLogLog => {
   const sketch = UltraLogLog.create({ precision });

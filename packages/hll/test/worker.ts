@@ -1,6 +1,6 @@
 /** A worker that takes a sketch over, counts two more, and hands it back. */
 import { parentPort } from 'node:worker_threads';
-import { fromTransferable, type HyperLogLogMessage, toTransferable, type UltraLogLogMessage } from '../src/index.js';
+import { fromTransferable, type HyperLogLogMessage, toTransferable, type UltraLogLogMessage } from '../src/index.ts';
 
 parentPort!.on('message', (message: HyperLogLogMessage | UltraLogLogMessage) => {
   const sketch = fromTransferable(message as HyperLogLogMessage);

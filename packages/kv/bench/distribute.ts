@@ -7,7 +7,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { IDS, Members } from './members.js';
+import { IDS, Members } from './members.ts';
 
 const isQuick = process.argv.includes('--quick');
 const [MANY, LOCKS] = isQuick ? [1_000, 100] : [10_000, 1_000];

@@ -4,7 +4,7 @@
  */
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd } from '@dsys/bench-kit/served';
-import { startEmbedded } from './services.js';
+import { startEmbedded } from './services.ts';
 
 const bench = new Bench('kv', { peers: [], from: import.meta.url });
 

@@ -9,9 +9,9 @@ import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { restoreKv } from '@dsys/kv';
-import { etcdSnapshotOf } from '../src/driver/backup/backup-to-etcd.js';
-import type { Item } from '../src/etcd/snapshot/bbolt-format.js';
-import { encodeKeyValue, encodeRevision } from '../src/etcd/snapshot/records.js';
+import { etcdSnapshotOf } from '../src/driver/backup/backup-to-etcd.ts';
+import type { Item } from '../src/etcd/snapshot/bbolt-format.ts';
+import { encodeKeyValue, encodeRevision } from '../src/etcd/snapshot/records.ts';
 
 const { values } = parseArgs({
   options: { keys: { type: 'string' }, quick: { type: 'boolean' }, snapshot: { type: 'string' } },

@@ -8,7 +8,7 @@
 import { parseArgs } from 'node:util';
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd } from '@dsys/bench-kit/served';
-import { startEtcdServers } from './services.js';
+import { startEtcdServers } from './services.ts';
 
 const bench = new Bench('kv-etcd-server', { peers: [], from: import.meta.url });
 const { values: flags } = parseArgs({ options: { rounds: { type: 'string', default: '11' } }, strict: false });

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { entryPoints, ratioSpread, spread } from '@dsys/bench-kit';
 import { etcdMembers } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
-import { IDS } from './members.js';
+import { IDS } from './members.ts';
 
 const [warmupMs, roundMs] = process.argv.includes('--quick') ? [20_000, 4_000] : [60_000, 20_000];
 const ROUNDS = 5;

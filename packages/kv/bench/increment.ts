@@ -5,7 +5,7 @@
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { IDS, Members } from './members.js';
+import { IDS, Members } from './members.ts';
 
 const CALLERS = 100;
 const MAX_TRANSACTIONS_PER_CALL = 3;

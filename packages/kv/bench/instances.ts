@@ -16,8 +16,8 @@ import { parseArgs } from 'node:util';
 import { alternate, Bench, median, ratioSpread, spread } from '@dsys/bench-kit';
 import { etcdMembers } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Job, Report, Settings, Status } from './instance-process.js';
-import { IDS } from './members.js';
+import type { Job, Report, Settings, Status } from './instance-process.ts';
+import { IDS } from './members.ts';
 
 interface Load extends Omit<Job, 'ms'> {
   readonly title: string;

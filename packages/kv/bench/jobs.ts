@@ -6,7 +6,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { IDS, Members } from './members.js';
+import { IDS, Members } from './members.ts';
 
 const [count, leadSeconds] = process.argv.includes('--quick') ? [200, 3] : [5_000, 15];
 const MAX_WAIT_MS = 300_000;

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { IDS, Members } from './members.js';
+import { IDS, Members } from './members.ts';
 
 const { values } = parseArgs({
   options: { keys: { type: 'string' }, overwrites: { type: 'string' }, quick: { type: 'boolean' } },

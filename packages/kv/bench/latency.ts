@@ -7,7 +7,7 @@
 import { parseArgs } from 'node:util';
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd } from '@dsys/bench-kit/served';
-import { startEmbedded, startEtcdServers } from './services.js';
+import { startEmbedded, startEtcdServers } from './services.ts';
 
 const bench = new Bench('kv-latency', { peers: [], from: import.meta.url });
 const { values: flags } = parseArgs({ options: { rounds: { type: 'string', default: '5' } }, strict: false });

@@ -3,7 +3,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Jobs } from './member-process.js';
+import type { Jobs } from './member-process.ts';
 
 export const IDS: readonly string[] = ['n1', 'n2', 'n3'];
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Cluster, etcdCluster, type Running } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
-import { IDS, Members } from './members.js';
+import { IDS, Members } from './members.ts';
 
 const MEMBER = fileURLToPath(new URL('etcd-server-member.ts', import.meta.url));
 

@@ -6,7 +6,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Members } from './members.js';
+import { Members } from './members.ts';
 
 const [count, periodMs] = process.argv.includes('--quick') ? [10_000, 3_000] : [1_000_000, 70_000];
 const MAX_PERCENT = 5;

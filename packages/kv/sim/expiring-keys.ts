@@ -1,8 +1,8 @@
 /** The members overwrite keys with a TTL, which leaves emptied leases for the store to remove. */
 import { pick } from '@dsys/core';
 import type { Process, Workload } from '@dsys/scenario-kit/life-cycle';
-import type { KvMember } from '../src/driver/kv-member.js';
-import { DRIFT_MARGIN } from './drift.js';
+import type { KvMember } from '../src/driver/kv-member.ts';
+import { DRIFT_MARGIN } from './drift.ts';
 
 const EXPIRED = 'a key with a TTL expires';
 const REMOVED = 'an emptied lease ends early';

@@ -1,6 +1,6 @@
 /** Every member schedules the same periodic job. */
 import type { Workload } from '@dsys/scenario-kit/life-cycle';
-import type { KvMember } from '../src/driver/kv-member.js';
+import type { KvMember } from '../src/driver/kv-member.ts';
 
 const RAN = 'a periodic job runs';
 

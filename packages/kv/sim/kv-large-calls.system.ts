@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { largeCallsSystem, type StoreService, withStore } from '@dsys/scenario-kit/life-cycle';
 import type { Judge } from '@dsys/sim';
-import { openKvIn } from '../src/testing/index.js';
+import { openKvIn } from '../src/testing/index.ts';
 
 export const service: StoreService = {
   maxUploadBytes: 1.5 * 2 ** 20 - 13,

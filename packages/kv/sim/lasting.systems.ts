@@ -7,8 +7,8 @@ import {
   type Subject,
   serviceHandle,
 } from '@dsys/scenario-kit/lasting';
-import { openKvIn } from '../src/testing/index.js';
-import { KV } from './option-tables.js';
+import { openKvIn } from '../src/testing/index.ts';
+import { KV } from './option-tables.ts';
 
 const store: Subject = {
   async startMember(machine) {

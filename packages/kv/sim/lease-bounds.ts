@@ -4,7 +4,7 @@
  */
 import { pick } from '@dsys/core';
 import type { Episode, Workload } from '@dsys/scenario-kit/life-cycle';
-import type { KvMember } from '../src/driver/kv-member.js';
+import type { KvMember } from '../src/driver/kv-member.ts';
 
 const TTL_MS = 2_000;
 /** The documented values for this TTL. */

@@ -1,9 +1,9 @@
 /** The members renew leases irregularly, so that renewals race with expiries and checkpoints. */
 import { chance, pick } from '@dsys/core';
 import type { Process, Workload } from '@dsys/scenario-kit/life-cycle';
-import type { EmbeddedBackend } from '../src/driver/embedded-backend.js';
-import type { KvMember } from '../src/driver/kv-member.js';
-import { DRIFT_MARGIN } from './drift.js';
+import type { EmbeddedBackend } from '../src/driver/embedded-backend.ts';
+import type { KvMember } from '../src/driver/kv-member.ts';
+import { DRIFT_MARGIN } from './drift.ts';
 
 const EXPIRED = 'a lease expires';
 const CLEARED = 'a lease with a checkpoint is renewed';

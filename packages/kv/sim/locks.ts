@@ -5,10 +5,10 @@
  */
 import { between } from '@dsys/core';
 import type { Process, Workload } from '@dsys/scenario-kit/life-cycle';
-import type { KvMember } from '../src/driver/kv-member.js';
-import { KvError } from '../src/errors.js';
-import type { Lock } from '../src/recipes/lock.js';
-import { DRIFT_MARGIN } from './drift.js';
+import type { KvMember } from '../src/driver/kv-member.ts';
+import { KvError } from '../src/errors.ts';
+import type { Lock } from '../src/recipes/lock.ts';
+import { DRIFT_MARGIN } from './drift.ts';
 
 const FENCED = 'a paused holder sends a stale token';
 const CLOSED = 'a member closes while it holds a lock';

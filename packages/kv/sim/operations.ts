@@ -1,8 +1,8 @@
 /** The reads, writes and transactions whose history must be linearizable. */
 import { below, chance, pick, type Random } from '@dsys/core';
 import type { Application } from '@dsys/scenario-kit/life-cycle';
-import type { KvMember } from '../src/driver/kv-member.js';
-import { KvError } from '../src/errors.js';
+import type { KvMember } from '../src/driver/kv-member.ts';
+import { KvError } from '../src/errors.ts';
 
 const REFUSED = 'a transaction is refused after one of its puts';
 const FULL = 'the quota refuses a write';

@@ -1,11 +1,11 @@
 /** The members compare their copies of the store, through watches and through hashes. */
 import { chance } from '@dsys/core';
 import type { Workload } from '@dsys/scenario-kit/life-cycle';
-import { textOf } from '../src/api/bytes.js';
-import type { KvMember } from '../src/driver/kv-member.js';
-import { Compacted, WatchStalled } from '../src/errors.js';
-import { ZERO_BYTE } from '../src/keys.js';
-import type { Change, ChangeBatch } from '../src/model.js';
+import { textOf } from '../src/api/bytes.ts';
+import type { KvMember } from '../src/driver/kv-member.ts';
+import { Compacted, WatchStalled } from '../src/errors.ts';
+import { ZERO_BYTE } from '../src/keys.ts';
+import type { Change, ChangeBatch } from '../src/model.ts';
 
 const SNAPSHOT = 'a member with an open watch installs a snapshot';
 const COMPACTED = 'a watch falls behind the compaction point';

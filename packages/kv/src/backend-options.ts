@@ -1,6 +1,6 @@
 /** The names of the options that the methods of a backend take. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { CallOptions, ExecuteOptions, GrantOptions, PriorityOptions, ReadOptions } from './backend.js';
+import type { CallOptions, ExecuteOptions, GrantOptions, PriorityOptions, ReadOptions } from './backend.ts';
 
 export const CALL_NAMES: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const READ_NAMES: OptionNames<ReadOptions> = { ...CALL_NAMES, stale: true };

@@ -3,5 +3,5 @@
  *
  * @module
  */
-export { openInMemory as openKv } from './driver/open-in-memory.js';
-export * from './portable.js';
+export { openInMemory as openKv } from './driver/open-in-memory.ts';
+export * from './portable.ts';

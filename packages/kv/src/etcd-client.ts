@@ -9,5 +9,5 @@ export {
   EtcdClient,
   type EtcdMember,
   type MemberStatus,
-} from './etcd/client/etcd-client.js';
-export type { ClientTlsOptions, ConnectOptions } from './etcd/client/options.js';
+} from './etcd/client/etcd-client.ts';
+export type { ClientTlsOptions, ConnectOptions } from './etcd/client/options.ts';

@@ -4,11 +4,11 @@
  *
  * @module
  */
-export type { EtcdServerOptions, EtcdServerTls } from './etcd/server/options.js';
-export { type EtcdServer, serveEtcd } from './etcd/server/server.js';
-export { startTestEtcd, type TestEtcd, type TestEtcdOptions } from './etcd/server/test-server.js';
+export type { EtcdServerOptions, EtcdServerTls } from './etcd/server/options.ts';
+export { type EtcdServer, serveEtcd } from './etcd/server/server.ts';
+export { startTestEtcd, type TestEtcd, type TestEtcdOptions } from './etcd/server/test-server.ts';
 
 // Internal exports, which are not a stable API.
 
 /** @internal */
-export { settingsOf as checkEtcdServerOptions } from './etcd/server/options.js';
+export { settingsOf as checkEtcdServerOptions } from './etcd/server/options.ts';

@@ -5,8 +5,8 @@
  * @module
  */
 export { WrongBackup } from '@dsys/raft';
-export { type RestoreOptions, type RestoreResult, restoreKv } from './driver/backup/backup-restore.js';
-export type { BackupProgress, BackupSourceOptions } from './driver/backup/backup-source.js';
-export { type EtcdSnapshot, exportEtcdSnapshot } from './driver/backup/backup-to-etcd.js';
-export { type KvOptions, openKv } from './driver/open.js';
-export * from './portable.js';
+export { type RestoreOptions, type RestoreResult, restoreKv } from './driver/backup/backup-restore.ts';
+export type { BackupProgress, BackupSourceOptions } from './driver/backup/backup-source.ts';
+export { type EtcdSnapshot, exportEtcdSnapshot } from './driver/backup/backup-to-etcd.ts';
+export { type KvOptions, openKv } from './driver/open.ts';
+export * from './portable.ts';

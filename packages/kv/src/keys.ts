@@ -1,5 +1,5 @@
 /** The order of keys, and ranges of keys. */
-import type { KeyRange } from './model.js';
+import type { KeyRange } from './model.ts';
 
 export const NO_BYTES: Uint8Array = /* @__PURE__ */ new Uint8Array(0);
 /** As a key, the lowest one. As the end of a range, it means that the range has no end. */

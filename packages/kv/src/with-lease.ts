@@ -1,4 +1,4 @@
-import type { KvRequest } from './model.js';
+import type { KvRequest } from './model.ts';
 
 /** Returns a copy of a request in which every put has this lease. */
 export function withLease<R extends KvRequest>(request: R, lease: bigint): R {

@@ -1,5 +1,5 @@
 /** Lets several `Kv` objects share one member, and lets tests replace some of its methods. */
-import type { KvBackend } from '../src/backend.js';
+import type { KvBackend } from '../src/backend.ts';
 
 /** Returns a backend that forwards to another one, but does not close it. */
 export const borrow = (backend: KvBackend, changes: Partial<KvBackend> = {}): KvBackend => ({

@@ -1,7 +1,7 @@
 /** Restores backups into temporary directories. */
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
-import { type RestoreOptions, restoreKv } from '../src/index.js';
+import { type RestoreOptions, restoreKv } from '../src/index.ts';
 
 export const folder = newFolder('dsys-kv-restore-');
 let directories = 0;

@@ -1,10 +1,10 @@
 /** Three members on virtual time, for the timing rules of leases and recipes. */
 import { type Clock, ManualClock } from '@dsys/core/driver';
 import { onTestFinished } from 'vitest';
-import { Kv } from '../src/api/index.js';
-import type { KvBackend } from '../src/backend.js';
-import { type TestKvClusterOptions, testKvCluster } from '../src/testing/index.js';
-import { borrow } from './backends.js';
+import { Kv } from '../src/api/index.ts';
+import type { KvBackend } from '../src/backend.ts';
+import { type TestKvClusterOptions, testKvCluster } from '../src/testing/index.ts';
+import { borrow } from './backends.ts';
 
 const STEP_MS = 50;
 const MAX_WAIT_MS = 120_000;

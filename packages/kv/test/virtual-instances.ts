@@ -3,14 +3,14 @@ import { ManualClock } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { MetricSet } from '@dsys/core/service/internal';
 import { onTestFinished } from 'vitest';
-import { textOf } from '../src/api/bytes.js';
-import { Kv } from '../src/api/index.js';
-import type { KvBackend } from '../src/backend.js';
-import { KvError } from '../src/errors.js';
-import type { KvRequest, KvResponse } from '../src/model.js';
-import { testKvCluster } from '../src/testing/index.js';
-import { borrow } from './backends.js';
-import { skewedClock, virtualTime } from './virtual-cluster.js';
+import { textOf } from '../src/api/bytes.ts';
+import { Kv } from '../src/api/index.ts';
+import type { KvBackend } from '../src/backend.ts';
+import { KvError } from '../src/errors.ts';
+import type { KvRequest, KvResponse } from '../src/model.ts';
+import { testKvCluster } from '../src/testing/index.ts';
+import { borrow } from './backends.ts';
+import { skewedClock, virtualTime } from './virtual-cluster.ts';
 
 /** Handles a request in place of the backend. `send` applies it. */
 type Fault = (send: () => Promise<KvResponse>) => Promise<KvResponse>;

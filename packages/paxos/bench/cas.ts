@@ -7,8 +7,8 @@
 import { Bench } from '@dsys/bench-kit';
 import { CasRegister, MultiPaxosNode } from '@dsys/paxos/driver';
 import { RaftNode } from '@dsys/raft/driver';
-import { startLog, startNodes } from './in-memory.js';
-import { takeTurns } from './turns.js';
+import { startLog, startNodes } from './in-memory.ts';
+import { takeTurns } from './turns.ts';
 
 /** Each workload has separate keys, because keys changed by several nodes carry a longer ballot history. */
 const keysOf = (whose: string): string[] => Array.from({ length: 1_000 }, (_, i) => `${whose}-${i}`);

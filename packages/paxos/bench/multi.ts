@@ -6,8 +6,8 @@
 import { Bench } from '@dsys/bench-kit';
 import { MultiPaxosNode } from '@dsys/paxos/driver';
 import { RaftNode } from '@dsys/raft/driver';
-import { startLog } from './in-memory.js';
-import { takeTurns } from './turns.js';
+import { startLog } from './in-memory.ts';
+import { takeTurns } from './turns.ts';
 
 const COMMAND = new Uint8Array(256).fill(7);
 const quick = process.argv.includes('--quick');

@@ -6,7 +6,7 @@ import { Bench } from '@dsys/bench-kit';
 import type { Output } from '@dsys/core';
 import { paxos } from '@dsys/paxos';
 import { type RaftTypes, raft } from '@dsys/raft';
-import { Cluster, IDS } from './rounds.js';
+import { Cluster, IDS } from './rounds.ts';
 
 const DECISIONS = 5_000;
 const VALUE = new Uint8Array(64);

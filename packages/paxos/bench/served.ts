@@ -7,7 +7,7 @@
 import { parseArgs } from 'node:util';
 import { Bench } from '@dsys/bench-kit';
 import { compareServed, etcd, startLinKv } from '@dsys/bench-kit/served';
-import { gryadka } from './gryadka.js';
+import { gryadka } from './gryadka.ts';
 
 const bench = new Bench('paxos', { peers: ['gryadka'], from: import.meta.url });
 const { values: flags } = parseArgs({ options: { rounds: { type: 'string', default: '7' } }, strict: false });

@@ -1,7 +1,7 @@
 /** A CASPaxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, SimulateOptions, System, TraceFormatters } from '@dsys/sim';
-import { type CasCoreOptions, type CasGroup, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.js';
+import { type CasCoreOptions, type CasGroup, type CasPaxosCore, type CasTypes, casPaxos } from '../src/index.ts';
 import {
   CAS_INITIAL_MEMBERS,
   CAS_POOL,
@@ -9,9 +9,9 @@ import {
   casMembersAgree,
   casMembersConverged,
   casMembersWorkload,
-} from './cas-members.js';
-import { casCoverage, changesFollow, disksHold } from './cas-monitors.js';
-import { type CasOp, CHANGES, CLIENTS, casWorkload } from './cas-work.js';
+} from './cas-members.ts';
+import { casCoverage, changesFollow, disksHold } from './cas-monitors.ts';
+import { type CasOp, CHANGES, CLIENTS, casWorkload } from './cas-work.ts';
 
 /** Overrides for the default cluster. */
 export interface CasClusterOptions {

@@ -1,8 +1,8 @@
 /** Workload and monitors for CASPaxos reconfiguration. */
 import { below } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
-import type { CasMembers, CasPaxosCore, CasTypes } from '../src/index.js';
-import { type CasOp, casJudge, casWorkload } from './cas-work.js';
+import type { CasMembers, CasPaxosCore, CasTypes } from '../src/index.ts';
+import { type CasOp, casJudge, casWorkload } from './cas-work.ts';
 
 /** A register operation, or a membership change to the given IDs. */
 export type CasMembersOp = CasOp | { readonly f: 'change'; readonly voters: readonly string[] };

@@ -1,7 +1,7 @@
 /** CASPaxos invariants, checked after each event against messages and records rather than the cores' own claims. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import { keepsState } from '../src/cas/members.js';
-import { descendsFrom, isSameValue, nextBallot, voteOn } from '../src/cas/vote.js';
+import { keepsState } from '../src/cas/members.ts';
+import { descendsFrom, isSameValue, nextBallot, voteOn } from '../src/cas/vote.ts';
 import {
   type Ballot,
   type CasMembers,
@@ -11,9 +11,9 @@ import {
   type CasTypes,
   type CasVote,
   compareBallots,
-} from '../src/index.js';
-import { ByKey } from './by-key.js';
-import { isCasQuorum } from './quorums.js';
+} from '../src/index.ts';
+import { ByKey } from './by-key.ts';
+import { isCasQuorum } from './quorums.ts';
 
 type Stepped = Extract<WorldEvent<CasTypes>, { type: 'stepped' }>;
 

@@ -6,9 +6,9 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
-import { pairOf } from '../src/cas/change.js';
-import { type CasTypes, type Changes, encodeRequest } from '../src/index.js';
-import { textOf } from './decisions.js';
+import { pairOf } from '../src/cas/change.ts';
+import { type CasTypes, type Changes, encodeRequest } from '../src/index.ts';
+import { textOf } from './decisions.ts';
 
 /** An operation on one register, with string values. */
 export type CasOp =

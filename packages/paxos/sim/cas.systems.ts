@@ -1,10 +1,10 @@
 /** CASPaxos scenarios: `npm run sim -- cas`, `cas-five`, `cas-members`, `cas-upgrades`. */
 import { randomRelease, systemTable } from '@dsys/scenario-kit/systems';
-import { mockCasUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { CAS_MEMBERS_GROUP, CAS_RUN, CAS_SHOW, casMembersSystem, casSystem } from './cas-cluster.js';
-import { casMembersJudge } from './cas-members.js';
-import { casJudge } from './cas-work.js';
-import { versions } from './versions.js';
+import { mockCasUpgrade, needsNewer } from '../src/upgrade-testing.ts';
+import { CAS_MEMBERS_GROUP, CAS_RUN, CAS_SHOW, casMembersSystem, casSystem } from './cas-cluster.ts';
+import { casMembersJudge } from './cas-members.ts';
+import { casJudge } from './cas-work.ts';
+import { versions } from './versions.ts';
 
 /** Clients also contact non-members, so reaching enough acknowledged requests takes longer. */
 const MEMBERS_RUN = { ...CAS_RUN, maxUs: 20_000_000 };

@@ -1,11 +1,11 @@
 /** A simulated system that decides a sequence of single-decree instances. */
 import { below } from '@dsys/core';
 import type { Monitor, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
-import { type PaxosInstance, paxos } from '../src/index.js';
-import { allDecided, coverage, FIRST_FAULT_FREE_INSTANCE } from './coverage.js';
-import { textOf } from './decisions.js';
-import { decisionsAgree, memoriesLast, votesAgree } from './monitors.js';
-import { type Row, type RowTypes, rowOf, writeOf } from './row.js';
+import { type PaxosInstance, paxos } from '../src/index.ts';
+import { allDecided, coverage, FIRST_FAULT_FREE_INSTANCE } from './coverage.ts';
+import { textOf } from './decisions.ts';
+import { decisionsAgree, memoriesLast, votesAgree } from './monitors.ts';
+import { type Row, type RowTypes, rowOf, writeOf } from './row.ts';
 
 /** A client's proposal to an instance. */
 export interface Proposal {

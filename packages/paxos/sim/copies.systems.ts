@@ -1,7 +1,7 @@
 /** Simulates restores of volume snapshots under `replicate()` on Multi-Paxos. */
 import { copiesSystems } from '@dsys/scenario-kit/life-cycle';
-import { MultiPaxosNode, recoverLog } from '../src/driver/index.js';
-import { readLogDisk } from '../src/index.js';
+import { MultiPaxosNode, recoverLog } from '../src/driver/index.ts';
+import { readLogDisk } from '../src/index.ts';
 
 const { newestCopy, oneCopy, allCopies } = copiesSystems('paxos', MultiPaxosNode, {
   inspect(records) {

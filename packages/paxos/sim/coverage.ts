@@ -1,10 +1,10 @@
 /** Coverage assertions, which show that a passing run exercised the interesting cases. */
 import type { Monitor, System } from '@dsys/sim';
-import type { Proposal } from './cluster.js';
-import { textOf } from './decisions.js';
-import { stateOf } from './instance.js';
-import { stateIn } from './monitors.js';
-import type { Row, RowTypes } from './row.js';
+import type { Proposal } from './cluster.ts';
+import { textOf } from './decisions.ts';
+import { stateOf } from './instance.ts';
+import { stateIn } from './monitors.ts';
+import type { Row, RowTypes } from './row.ts';
 
 const MET = 'two ballots conflict';
 const ADOPTED = 'a proposer adopts an accepted value';

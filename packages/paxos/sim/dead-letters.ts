@@ -4,8 +4,8 @@
  * therefore uses only the receiver's durable state.
  */
 import type { Frame, World } from '@dsys/sim';
-import { compareBallots, type PaxosMessage, type PaxosState, type PaxosTypes } from '../src/index.js';
-import { stateOf } from './instance.js';
+import { compareBallots, type PaxosMessage, type PaxosState, type PaxosTypes } from '../src/index.ts';
+import { stateOf } from './instance.ts';
 
 export interface LettersOptions {
   /** Whether a node can still crash and lose non-durable state. */

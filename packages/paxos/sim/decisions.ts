@@ -1,6 +1,6 @@
 /** The agreement and validity properties of Paxos (Paxos Made Simple §2.1), checked on the nodes' outputs. */
 import type { Monitor } from '@dsys/sim';
-import type { PaxosTypes } from '../src/index.js';
+import type { PaxosTypes } from '../src/index.ts';
 
 /** A value as text. */
 export const textOf = (value: Uint8Array): string => new TextDecoder().decode(value);

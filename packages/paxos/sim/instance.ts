@@ -2,8 +2,8 @@
 import type { CoreOf, Protocol } from '@dsys/core';
 import { unwrapCore } from '@dsys/core/testing';
 import type { Monitor, System, Workload } from '@dsys/sim';
-import { type PaxosCore, type PaxosInstance, type PaxosOptions, type PaxosTypes, paxos } from '../src/index.js';
-import { oneValue, textOf, wasProposed } from './decisions.js';
+import { type PaxosCore, type PaxosInstance, type PaxosOptions, type PaxosTypes, paxos } from '../src/index.ts';
+import { oneValue, textOf, wasProposed } from './decisions.ts';
 
 /** A value as text. */
 export type Op = string;

@@ -2,8 +2,8 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { casNodes, lastingFaultsSystem, logNodes, replicatedTexts } from '@dsys/scenario-kit/lasting';
 import type { Judge, SystemModule } from '@dsys/sim';
-import { CasRegister, MultiPaxosNode } from '../src/driver/index.js';
-import { singleDecree } from './single-decree-nodes.js';
+import { CasRegister, MultiPaxosNode } from '../src/driver/index.ts';
+import { singleDecree } from './single-decree-nodes.ts';
 
 const judge: Judge = (history) => linearizable(history, keyValue);
 

@@ -2,11 +2,11 @@
 
 import { PersistentArray } from '@dsys/scenario-kit/systems';
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import { type Ballot, compareBallots, type PaxosRecord, type PaxosState, type Vote } from '../src/index.js';
-import { textOf } from './decisions.js';
-import { stateOf } from './instance.js';
-import { isQuorum } from './quorums.js';
-import type { Row, RowTypes } from './row.js';
+import { type Ballot, compareBallots, type PaxosRecord, type PaxosState, type Vote } from '../src/index.ts';
+import { textOf } from './decisions.ts';
+import { stateOf } from './instance.ts';
+import { isQuorum } from './quorums.ts';
+import type { Row, RowTypes } from './row.ts';
 
 type Event = WorldEvent<RowTypes>;
 

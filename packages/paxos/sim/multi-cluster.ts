@@ -1,9 +1,9 @@
 /** A Multi-Paxos cluster as a simulated system. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
-import { type MultiPaxosCoreOptions, type MultiPaxosGroup, type MultiPaxosTypes, multiPaxos } from '../src/index.js';
-import { disksHold, stateOf } from './multi-disks.js';
-import { coverage, logsConverged, slotsAgree } from './multi-logs.js';
+import { type MultiPaxosCoreOptions, type MultiPaxosGroup, type MultiPaxosTypes, multiPaxos } from '../src/index.ts';
+import { disksHold, stateOf } from './multi-disks.ts';
+import { coverage, logsConverged, slotsAgree } from './multi-logs.ts';
 import {
   INITIAL_MEMBERS,
   type MembersOp,
@@ -11,8 +11,8 @@ import {
   membersConverged,
   membersWorkload,
   POOL,
-} from './multi-members.js';
-import { type Op, store, workload } from './multi-store.js';
+} from './multi-members.ts';
+import { type Op, store, workload } from './multi-store.ts';
 
 /** Overrides for the default cluster. */
 export interface LogOptions {

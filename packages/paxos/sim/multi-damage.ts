@@ -1,9 +1,9 @@
 /** Checks that a node with a corrupted log does not vote until it is readmitted. */
 import type { Monitor } from '@dsys/sim';
-import type { MultiPaxosTypes } from '../src/index.js';
-import { partsOf } from '../src/multi/membership/disk-generation.js';
-import { mayLead } from '../src/multi/state.js';
-import { stateOf } from './multi-disks.js';
+import type { MultiPaxosTypes } from '../src/index.ts';
+import { partsOf } from '../src/multi/membership/disk-generation.ts';
+import { mayLead } from '../src/multi/state.ts';
+import { stateOf } from './multi-disks.ts';
 
 const COVERAGE = {
   damaged: 'a disk loses durable records',

@@ -10,9 +10,9 @@ import {
   type MultiPaxosCore,
   type MultiPaxosTypes,
   type SlotEntry,
-} from '../src/index.js';
-import { partsOf } from '../src/multi/membership/disk-generation.js';
-import { isQuorum } from './quorums.js';
+} from '../src/index.ts';
+import { partsOf } from '../src/multi/membership/disk-generation.ts';
+import { isQuorum } from './quorums.ts';
 
 export const stateOf = (core: unknown): Readonly<LogState> =>
   (unwrapCore<MultiPaxosTypes>(core as MultiPaxosCore) as MultiPaxosCore).state;

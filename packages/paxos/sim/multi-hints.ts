@@ -1,13 +1,13 @@
 /** A Multi-Paxos cluster that gets false, late and repeated leader-down hints. */
 import { leasesEndFirst, ms, withLeaderDownHints } from '@dsys/scenario-kit/systems';
 import type { Monitor, System } from '@dsys/sim';
-import type { MultiPaxosTypes } from '../src/index.js';
-import { leaseFreeBallotOf } from '../src/multi/election/leader-down.js';
-import type { Accept } from '../src/multi/message.js';
-import { isSameBallot } from '../src/multi/state.js';
-import { BACKOFF_US, type LogOptions, logSystem, RUN } from './multi-cluster.js';
-import { stateOf } from './multi-disks.js';
-import type { Op } from './multi-store.js';
+import type { MultiPaxosTypes } from '../src/index.ts';
+import { leaseFreeBallotOf } from '../src/multi/election/leader-down.ts';
+import type { Accept } from '../src/multi/message.ts';
+import { isSameBallot } from '../src/multi/state.ts';
+import { BACKOFF_US, type LogOptions, logSystem, RUN } from './multi-cluster.ts';
+import { stateOf } from './multi-disks.ts';
+import type { Op } from './multi-store.ts';
 
 /** A lease lasts long enough for an early successor to choose a write. */
 const TIMEOUTS = { electionTimeoutMs: { min: 400, max: 600 }, heartbeatMs: 80 };

@@ -1,7 +1,7 @@
 /** Coverage assertion that leases are used. The linearizability checker verifies their safety. */
 import type { Monitor } from '@dsys/sim';
-import type { MultiPaxosTypes } from '../src/index.js';
-import { stateOf } from './multi-disks.js';
+import type { MultiPaxosTypes } from '../src/index.ts';
+import { stateOf } from './multi-disks.ts';
 
 const BY_LEASE = 'a leader answers a read at once, by its lease';
 

@@ -1,8 +1,8 @@
 /** Checks that all state machines apply the same log, and provides coverage assertions. */
 import type { Monitor, SimNode, System } from '@dsys/sim';
-import { compareBallots, type LogState, type MultiPaxosTypes, type SlotEntry } from '../src/index.js';
-import { stateOf } from './multi-disks.js';
-import type { Op } from './multi-store.js';
+import { compareBallots, type LogState, type MultiPaxosTypes, type SlotEntry } from '../src/index.ts';
+import { stateOf } from './multi-disks.ts';
+import type { Op } from './multi-store.ts';
 
 interface Logs {
   /** The value of each slot, as text. */

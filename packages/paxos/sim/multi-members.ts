@@ -1,9 +1,9 @@
 /** Workload and monitors for Multi-Paxos reconfiguration and leadership transfer. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, System, Workload } from '@dsys/sim';
-import { compareBallots, type LogState, type MultiPaxosTypes } from '../src/index.js';
-import { stateOf } from './multi-disks.js';
-import { judge, type Op, workload } from './multi-store.js';
+import { compareBallots, type LogState, type MultiPaxosTypes } from '../src/index.ts';
+import { stateOf } from './multi-disks.ts';
+import { judge, type Op, workload } from './multi-store.ts';
 
 /** Targets are lists of ids. */
 export type MembersOp =

@@ -13,7 +13,7 @@ import {
   sessionMachine,
 } from '@dsys/core/sessions';
 import type { HistoryEvent, Judgement, Machine, Workload } from '@dsys/sim';
-import type { MultiPaxosTypes } from '../src/index.js';
+import type { MultiPaxosTypes } from '../src/index.ts';
 
 /** Values are `1..255`; 0 stands for none. */
 export type Op =

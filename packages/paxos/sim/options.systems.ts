@@ -3,9 +3,9 @@ import { keyValue, linearizable } from '@dsys/check';
 import { casNodes, drawnOptionsSystem, logNodes, replicatedTexts } from '@dsys/scenario-kit/lasting';
 import { REPLICATE, serviceSpace } from '@dsys/scenario-kit/log-tables';
 import type { Judge } from '@dsys/sim';
-import { CasRegister, MultiPaxosNode } from '../src/driver/index.js';
-import { CAS_REGISTER, MULTI_PAXOS_NODE, MULTI_PAXOS_TUNING, PAXOS_NODE } from './option-tables.js';
-import { singleDecree } from './single-decree-nodes.js';
+import { CasRegister, MultiPaxosNode } from '../src/driver/index.ts';
+import { CAS_REGISTER, MULTI_PAXOS_NODE, MULTI_PAXOS_TUNING, PAXOS_NODE } from './option-tables.ts';
+import { singleDecree } from './single-decree-nodes.ts';
 
 const judge: Judge = (history) => linearizable(history, keyValue);
 const SERVICE = serviceSpace(REPLICATE, MULTI_PAXOS_TUNING);

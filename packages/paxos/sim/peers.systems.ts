@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { casProtocol, logProtocol, membershipSystem } from '@dsys/scenario-kit/membership';
 import type { Judge, SystemModule } from '@dsys/sim';
-import { CasRegister, MultiPaxosNode } from '../src/driver/index.js';
+import { CasRegister, MultiPaxosNode } from '../src/driver/index.ts';
 
 const judge: Judge = (history) => linearizable(history, keyValue);
 

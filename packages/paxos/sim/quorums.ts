@@ -1,5 +1,5 @@
 /** The quorum rules, restated for the monitors. If they called the cores' functions, they would share their bugs. */
-import type { CasMembers, QuorumSystem } from '../src/index.js';
+import type { CasMembers, QuorumSystem } from '../src/index.ts';
 
 /** Whether `has` is true for all members of some quorum. */
 export function isQuorum(system: QuorumSystem, has: (id: string) => boolean): boolean {

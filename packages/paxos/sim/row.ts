@@ -6,8 +6,8 @@
 import { ByteReader, ByteWriter, readBytes, readVarint, writeBytes, writeVarint } from '@dsys/codec';
 import type { Answer, CoreOf, Input, Output, Protocol, Recovered, Rename } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import type { PaxosEvent, PaxosMessage, PaxosOptions, PaxosRecord, PaxosTypes } from '../src/index.js';
-import { stateOf } from './instance.js';
+import type { PaxosEvent, PaxosMessage, PaxosOptions, PaxosRecord, PaxosTypes } from '../src/index.ts';
+import { stateOf } from './instance.ts';
 
 /** A value tagged with its instance. */
 interface Of<T> {

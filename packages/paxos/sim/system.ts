@@ -1,10 +1,10 @@
 /** Three nodes that decide one instance after the other. `npm run sim -- paxos` */
 import type { System } from '@dsys/sim';
-import { type Proposal, rowSystem } from './cluster.js';
-import type { RowTypes } from './row.js';
-import { forgetful, hasty, selfish } from './variants.js';
+import { type Proposal, rowSystem } from './cluster.ts';
+import type { RowTypes } from './row.ts';
+import { forgetful, hasty, selfish } from './variants.ts';
 
-export { RUN as options, SHOW as show } from './cluster.js';
+export { RUN as options, SHOW as show } from './cluster.ts';
 
 export const system: System<RowTypes, Proposal> = rowSystem({ name: 'paxos' });
 

@@ -1,7 +1,7 @@
 /** Protocol variants with one injected bug each, which model checking and simulation must detect. */
 import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
-import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
+import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.ts';
 
 /** Injected bug: a restarted acceptor recovers its votes but not its promises. */
 export function forgetful(of: PaxosInstance): Protocol<PaxosTypes> {

@@ -7,9 +7,9 @@
  */
 import { BrandedRangeError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { checkQuorumSystem } from './quorum-checks.js';
-import { type ExplicitQuorums, type Grid, hasQuorum, membersOf, type QuorumSystem } from './quorums.js';
-import { isWeighed, partitionByWeight } from './weighted-intersection.js';
+import { checkQuorumSystem } from './quorum-checks.ts';
+import { type ExplicitQuorums, type Grid, hasQuorum, membersOf, type QuorumSystem } from './quorums.ts';
+import { isWeighed, partitionByWeight } from './weighted-intersection.ts';
 
 /** A phase 1 quorum and a phase 2 quorum that share no member. */
 export interface DisjointQuorums {

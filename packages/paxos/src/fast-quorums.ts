@@ -10,8 +10,8 @@
  *     fast       3  3  4  5  6  6  7   8   9   9  10     ⌈3n/4⌉
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { MAX_QUORUM_MEMBERS } from './quorum-checks.js';
-import { majorityOf } from './quorums.js';
+import { MAX_QUORUM_MEMBERS } from './quorum-checks.ts';
+import { majorityOf } from './quorums.ts';
 
 /** Quorum sizes for Fast Paxos. */
 export interface FastQuorumSizes {

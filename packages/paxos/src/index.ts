@@ -7,8 +7,8 @@
  * @module
  */
 export { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';
-export { type Ballot, compareBallots } from './ballot.js';
-export { type RegisterDiskState, readRegisterDisk } from './cas/disk.js';
+export { type Ballot, compareBallots } from './ballot.ts';
+export { type RegisterDiskState, readRegisterDisk } from './cas/disk.ts';
 export {
   type CasAnswer,
   type CasChangeAnswer,
@@ -35,17 +35,17 @@ export {
   type RegisterBackup,
   type Run,
   WrongRegisterBackup,
-} from './cas/index.js';
+} from './cas/index.ts';
 export {
   checkQuorums,
   type DisjointQuorums,
   disjointQuorums,
   intersects,
   NonIntersectingQuorums,
-} from './disjoint-quorums.js';
-export { NewerDisk, QuorumConfigMismatch } from './errors.js';
-export { type FastQuorumSizes, fastQuorumSizes } from './fast-quorums.js';
-export type { PaxosInstance } from './instance.js';
+} from './disjoint-quorums.ts';
+export { NewerDisk, QuorumConfigMismatch } from './errors.ts';
+export { type FastQuorumSizes, fastQuorumSizes } from './fast-quorums.ts';
+export type { PaxosInstance } from './instance.ts';
 export {
   AcceptorStateLost,
   type ConfigurationEpoch,
@@ -77,7 +77,7 @@ export {
   readLogDisk,
   type SlotEntry,
   WrongLogBackup,
-} from './multi/index.js';
+} from './multi/index.ts';
 export {
   type ExplicitQuorums,
   type Grid,
@@ -86,18 +86,18 @@ export {
   type QuorumSystem,
   type ThresholdQuorums,
   type Weighted,
-} from './quorums.js';
-export { type Choice, choose, type Vote } from './single/choose.js';
-export { PaxosCore } from './single/core.js';
-export { type DiskState, readDisk } from './single/disk.js';
-export type { PaxosMessage } from './single/message.js';
-export type { PaxosCoreOptions, PaxosOptions } from './single/options.js';
-export { paxos } from './single/protocol.js';
-export type { PaxosRecord } from './single/record.js';
-export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './single/types.js';
+} from './quorums.ts';
+export { type Choice, choose, type Vote } from './single/choose.ts';
+export { PaxosCore } from './single/core.ts';
+export { type DiskState, readDisk } from './single/disk.ts';
+export type { PaxosMessage } from './single/message.ts';
+export type { PaxosCoreOptions, PaxosOptions } from './single/options.ts';
+export { paxos } from './single/protocol.ts';
+export type { PaxosRecord } from './single/record.ts';
+export type { PaxosAnswer, PaxosEvent, PaxosInput, PaxosTypes } from './single/types.ts';
 
 // Internal exports, which are not a stable API.
 
-export type { CasAttempt, Cell, Work } from './cas/index.js';
-export type { LogState } from './multi/index.js';
-export type { PaxosState } from './single/state.js';
+export type { CasAttempt, Cell, Work } from './cas/index.ts';
+export type { LogState } from './multi/index.ts';
+export type { PaxosState } from './single/state.ts';

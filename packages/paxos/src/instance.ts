@@ -5,11 +5,11 @@
 import { ByteWriter, type OptionNames, outOfRange, requireOptions, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import { MAX_NAME_BYTES, MAX_NODES } from './codec/limits.js';
-import { checkQuorums } from './disjoint-quorums.js';
-import { fastQuorumSizes } from './fast-quorums.js';
-import { checkQuorumNames, checkQuorumSystem } from './quorum-checks.js';
-import { membersOf, type QuorumSystem } from './quorums.js';
+import { MAX_NAME_BYTES, MAX_NODES } from './codec/limits.ts';
+import { checkQuorums } from './disjoint-quorums.ts';
+import { fastQuorumSizes } from './fast-quorums.ts';
+import { checkQuorumNames, checkQuorumSystem } from './quorum-checks.ts';
+import { membersOf, type QuorumSystem } from './quorums.ts';
 
 /** Configuration of one single-decree Paxos instance. Must be the same on all nodes. */
 export interface PaxosInstance {

@@ -1,8 +1,8 @@
 /** Validates quorum systems from a caller or a file, including their size, before they are used. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import { checkNestedNames, type Names } from './option-checks.js';
-import type { ExplicitQuorums, Grid, QuorumSystem, Weighted } from './quorums.js';
+import { checkNestedNames, type Names } from './option-checks.ts';
+import type { ExplicitQuorums, Grid, QuorumSystem, Weighted } from './quorums.ts';
 
 /** Maximum number of members in a quorum system. */
 export const MAX_QUORUM_MEMBERS = 1_000;

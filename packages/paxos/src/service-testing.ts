@@ -19,8 +19,8 @@ import {
   type TestClusterOptions,
 } from '@dsys/core/service';
 import { type DefinedSharded, runAnyRehearsal, type ShardedRehearsalOptions } from '@dsys/core/shards';
-import { MultiPaxosNode } from './driver/multi-paxos-node.js';
-import type { MultiPaxosOptions } from './multi/options.js';
+import { MultiPaxosNode } from './driver/multi-paxos-node.ts';
+import type { MultiPaxosOptions } from './multi/options.ts';
 
 /**
  * Starts a cluster in this process, with three members by default. It resolves when all of them are ready.

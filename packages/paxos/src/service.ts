@@ -26,12 +26,12 @@ import {
 } from '@dsys/core/service-tcp';
 import type { DefinedSharded } from '@dsys/core/shards';
 import type { StoredRecord } from '@dsys/wal';
-import { MultiPaxosNode } from './driver/multi-paxos-node.js';
-import type { MultiPaxosOptions } from './multi/options.js';
-import { openLogBackup } from './multi/snapshots/backup.js';
-import { replay } from './multi/storage/replay.js';
-import { storedSlots } from './multi/storage/stored-slots.js';
-import { operatorListener } from './operator/routes.js';
+import { MultiPaxosNode } from './driver/multi-paxos-node.ts';
+import type { MultiPaxosOptions } from './multi/options.ts';
+import { openLogBackup } from './multi/snapshots/backup.ts';
+import { replay } from './multi/storage/replay.ts';
+import { storedSlots } from './multi/storage/stored-slots.ts';
+import { operatorListener } from './operator/routes.ts';
 
 export {
   type AddMemberOptions,

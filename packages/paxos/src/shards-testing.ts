@@ -9,11 +9,11 @@ import {
   type ShardedTestOptions,
   startShardedTestCluster,
 } from '@dsys/core/shards';
-import { MultiPaxosNode } from './driver/multi-paxos-node.js';
-import type { MultiPaxosOptions } from './multi/options.js';
+import { MultiPaxosNode } from './driver/multi-paxos-node.ts';
+import type { MultiPaxosOptions } from './multi/options.ts';
 
 export { defineSharded, type ShardedTestCluster, type TransactionStep } from '@dsys/core/shards';
-export { rehearseUpgrade } from './service-testing.js';
+export { rehearseUpgrade } from './service-testing.ts';
 
 /**
  * Starts a sharded service in this process, with two shards of three members by default. It resolves when all shards

@@ -5,9 +5,9 @@
  */
 import type { DefinedSharded, ShardMember } from '@dsys/core/shards';
 import { type ReplicateShardOptions, startShard } from '@dsys/core/shards-tcp';
-import type { MultiPaxosNode } from './driver/multi-paxos-node.js';
-import type { MultiPaxosOptions } from './multi/options.js';
-import { replicate } from './service.js';
+import type { MultiPaxosNode } from './driver/multi-paxos-node.ts';
+import type { MultiPaxosOptions } from './multi/options.ts';
+import { replicate } from './service.ts';
 
 export { CommandFailed, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
 export {
@@ -21,7 +21,7 @@ export {
   type ShardStatus,
 } from '@dsys/core/shards';
 export { type ConnectShardedOptions, connectSharded, type ReplicateShardOptions } from '@dsys/core/shards-tcp';
-export { replayData } from './service.js';
+export { replayData } from './service.ts';
 
 /**
  * Starts a member of one shard. Like `replicate`, it serves every kind of start, and resolves when the member has caught

@@ -6,21 +6,21 @@
  */
 import type { Protocol } from '@dsys/core';
 import { ignoringNextVersion, mockNextCodec } from '@dsys/core/format';
-import { FAST_BALLOT } from './ballot.js';
-import { CAS_CODEC } from './cas/codec/versioned-codec.js';
-import type { CasGroup } from './cas/group.js';
-import { casPaxos, casPaxosOf } from './cas/protocol.js';
-import type { CasTypes } from './cas/types.js';
-import type { PaxosInstance } from './instance.js';
-import { LOG_CODEC } from './multi/codec/versioned-codec.js';
-import type { MultiPaxosGroup } from './multi/membership/group.js';
-import type { LogMessage } from './multi/message.js';
-import { multiPaxos, multiPaxosOf } from './multi/protocol.js';
-import type { MultiPaxosTypes } from './multi/types.js';
-import { CODEC } from './single/codec/versioned-codec.js';
-import type { PaxosMessage } from './single/message.js';
-import { paxos, paxosOf } from './single/protocol.js';
-import type { PaxosTypes } from './single/types.js';
+import { FAST_BALLOT } from './ballot.ts';
+import { CAS_CODEC } from './cas/codec/versioned-codec.ts';
+import type { CasGroup } from './cas/group.ts';
+import { casPaxos, casPaxosOf } from './cas/protocol.ts';
+import type { CasTypes } from './cas/types.ts';
+import type { PaxosInstance } from './instance.ts';
+import { LOG_CODEC } from './multi/codec/versioned-codec.ts';
+import type { MultiPaxosGroup } from './multi/membership/group.ts';
+import type { LogMessage } from './multi/message.ts';
+import { multiPaxos, multiPaxosOf } from './multi/protocol.ts';
+import type { MultiPaxosTypes } from './multi/types.ts';
+import { CODEC } from './single/codec/versioned-codec.ts';
+import type { PaxosMessage } from './single/message.ts';
+import { paxos, paxosOf } from './single/protocol.ts';
+import type { PaxosTypes } from './single/types.ts';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
 

@@ -5,7 +5,7 @@
  * count times `needed` of the first system, at most 10⁷ steps.
  */
 import type { NodeId } from '@dsys/transport';
-import { type Majority, majorityOf, type QuorumSystem, type ThresholdQuorums, type Weighted } from './quorums.js';
+import { type Majority, majorityOf, type QuorumSystem, type ThresholdQuorums, type Weighted } from './quorums.ts';
 
 type Weighed = Majority | ThresholdQuorums | Weighted;
 

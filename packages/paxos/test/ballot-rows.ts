@@ -1,6 +1,6 @@
 /** Rows for the tables of invalid messages. Each changes one field of a ballot. */
 import type { Change } from '@dsys/scenario-kit';
-import type { Ballot } from '../src/index.js';
+import type { Ballot } from '../src/index.ts';
 
 /** A ballot in which every field can be lowered. */
 export const PROMISED: Ballot = { round: 5, incarnation: 2, boot: 2, id: 'n2' };

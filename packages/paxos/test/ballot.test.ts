@@ -1,11 +1,11 @@
 import { ByteReader, ByteWriter, DecodeError } from '@dsys/codec';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FAST_BALLOT, recoveryBallot } from '../src/ballot.js';
-import { readBallot, writeBallot } from '../src/codec/ballot.js';
-import { MAX_ROUND } from '../src/codec/limits.js';
-import { type Ballot, compareBallots } from '../src/index.js';
-import { Harness } from './harness.js';
+import { FAST_BALLOT, recoveryBallot } from '../src/ballot.ts';
+import { readBallot, writeBallot } from '../src/codec/ballot.ts';
+import { MAX_ROUND } from '../src/codec/limits.ts';
+import { type Ballot, compareBallots } from '../src/index.ts';
+import { Harness } from './harness.ts';
 
 const ballot = (round: number, incarnation: number, boot: number, id: string): Ballot => ({
   round,

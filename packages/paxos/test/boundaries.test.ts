@@ -1,8 +1,8 @@
 /** Size limits and orderings that the protocols share, at their boundaries. */
 import { expect, test } from 'vitest';
-import { fastQuorumSizes } from '../src/index.js';
-import { checkInstance } from '../src/instance.js';
-import { withEntry } from '../src/single/state.js';
+import { fastQuorumSizes } from '../src/index.ts';
+import { checkInstance } from '../src/instance.ts';
+import { withEntry } from '../src/single/state.ts';
 
 const idsOf = (length: number): string[] => Array.from({ length }, (_, i) => `n${i}`);
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { fastQuorumSizes } from '../src/fast-quorums.js';
-import { choose, possiblyChosen } from '../src/single/choose.js';
+import { fastQuorumSizes } from '../src/fast-quorums.ts';
+import { choose, possiblyChosen } from '../src/single/choose.ts';
 
 const ballot = (round) => ({ round, incarnation: 1, boot: 1, id: 'n1' });
 const bytes = (text) => new TextEncoder().encode(text);

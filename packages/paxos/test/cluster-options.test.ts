@@ -1,9 +1,9 @@
 /** Validation of the names and nodes of an instance or cluster, and of the storage that a node starts on. */
 import { expect, test } from 'vitest';
-import { casPaxos, fastQuorumSizes, multiPaxos, paxos, readLogDisk } from '../src/index.js';
-import { checkInstance } from '../src/instance.js';
-import { Harness as CasHarness } from './cas/harness.js';
-import { accept, ballotOf, led, receive } from './multi/scripted.js';
+import { casPaxos, fastQuorumSizes, multiPaxos, paxos, readLogDisk } from '../src/index.ts';
+import { checkInstance } from '../src/instance.ts';
+import { Harness as CasHarness } from './cas/harness.ts';
+import { accept, ballotOf, led, receive } from './multi/scripted.ts';
 
 const membersOf = (length: number) => Array.from({ length }, (_, i) => ({ id: `n${i + 1}` }));
 

@@ -1,9 +1,9 @@
 import { describeFormat, fromHex, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
-import { type PaxosRecord, paxos } from '../src/index.js';
-import { decodeRecord, encodeRecords } from '../src/single/codec/records.js';
+import { type PaxosRecord, paxos } from '../src/index.ts';
+import { decodeRecord, encodeRecords } from '../src/single/codec/records.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
-import { MESSAGES, RECORDS } from './samples.js';
+import { MESSAGES, RECORDS } from './samples.ts';
 
 const INSTANCE = { name: 'frozen', acceptors: ['n1', 'n2', 'n3'] };
 const { encodeMessage, decodeMessage } = paxos(INSTANCE);

@@ -1,6 +1,6 @@
 /** Compaction, and recovery from torn writes, corruption and a full disk. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 test('compaction bounds the log of a proposer without a quorum, and the promise survives a restart', () => {
   const harness = new Harness({ proposers: ['p'], learners: ['p'] });

@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { type LogSurvivor, recoverLog } from '../src/driver/index.js';
-import { multiPaxos, readLogDisk } from '../src/index.js';
-import { encodeRecords } from '../src/multi/codec/records.js';
-import { Harness } from './multi/harness.js';
+import { type LogSurvivor, recoverLog } from '../src/driver/index.ts';
+import { multiPaxos, readLogDisk } from '../src/index.ts';
+import { encodeRecords } from '../src/multi/codec/records.ts';
+import { Harness } from './multi/harness.ts';
 
 const TARGET = { cluster: 'new', member: { id: 'n9' } };
 

@@ -3,7 +3,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { CasRegister, PaxosNode } from '../src/driver/index.js';
+import { CasRegister, PaxosNode } from '../src/driver/index.ts';
 
 const partsOf = (clock: ManualClock) => ({
   id: 'n1',

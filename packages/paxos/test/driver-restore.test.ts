@@ -1,9 +1,9 @@
 /** Restoring a Multi-Paxos backup to a disk that fails. */
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { restoreLog } from '../src/driver/index.js';
-import { openLogBackup } from '../src/index.js';
-import { bytesOf, Cluster } from './multi/running.js';
+import { restoreLog } from '../src/driver/index.ts';
+import { openLogBackup } from '../src/index.ts';
+import { bytesOf, Cluster } from './multi/running.ts';
 
 const FAILURE = new Error('the disk has failed');
 const fail = () => Promise.reject(FAILURE);

@@ -4,7 +4,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { MultiPaxosNode } from '../src/driver/index.js';
+import { MultiPaxosNode } from '../src/driver/index.ts';
 
 test('a MultiPaxosNode whose caller overwrites the buffer applies the command, and survives a change of leader', async () => {
   const [clock, network, members] = [new ManualClock(), memoryNetwork(), [{ id: 'a' }, { id: 'b' }, { id: 'c' }]];

@@ -4,7 +4,7 @@ import { mbits, narrowed } from '@dsys/scenario-kit/narrow-links';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { replicateIn } from '../src/service-testing.js';
+import { replicateIn } from '../src/service-testing.ts';
 
 test.each([
   ['no election if the transport reports activity', true, [false, false]],

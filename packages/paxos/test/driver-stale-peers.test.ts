@@ -1,7 +1,7 @@
 /** The Paxos protocols' part of finding missed members. `tests/cluster/test/missed-members.test.ts` tests whole nodes. */
 import { describe, expect, test } from 'vitest';
-import { QuorumContact } from '../src/driver/cas-contact.js';
-import { membershipViewOf } from '../src/multi/membership/membership.js';
+import { QuorumContact } from '../src/driver/cas-contact.ts';
+import { membershipViewOf } from '../src/multi/membership/membership.ts';
 
 const members = (ids: string) => [...ids].map((id) => ({ id, incarnation: 1, address: `${id}:1` }));
 

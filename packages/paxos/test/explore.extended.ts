@@ -1,8 +1,8 @@
 /** Exhaustive model checking of the smallest instances. Larger ones are in `explore.long.ts`. */
 import { expect, test } from 'vitest';
-import { THREE } from '../sim/instance.js';
-import { selfish } from '../sim/variants.js';
-import { exploreSpace } from './exploring.js';
+import { THREE } from '../sim/instance.ts';
+import { selfish } from '../sim/variants.ts';
+import { exploreSpace } from './exploring.ts';
 
 const SMALL = { asked: ['n1', 'n2'], fused: true, maxStates: 20_000 };
 

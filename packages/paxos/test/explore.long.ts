@@ -1,7 +1,7 @@
 /** Exhaustive model checking of larger instances, with expected state counts. Takes several minutes. */
 import { expect, test } from 'vitest';
-import { THREE } from '../sim/instance.js';
-import { exploreSpace, type Space, TAKES_OVER } from './exploring.js';
+import { THREE } from '../sim/instance.ts';
+import { exploreSpace, type Space, TAKES_OVER } from './exploring.ts';
 
 const APART = { name: 'apart', acceptors: ['a1', 'a2', 'a3'], proposers: ['p1', 'p2'], learners: [] };
 const FAST = { ...THREE, fast: true };

@@ -8,9 +8,9 @@
 import { type Exploration, type ExploreOptions, explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { named, type SimAction, World } from '@dsys/sim';
-import { dropDeadLetters } from '../sim/dead-letters.js';
-import { instanceSystem, type Op, stateOf, THREE } from '../sim/instance.js';
-import type { PaxosInstance, PaxosTypes } from '../src/index.js';
+import { dropDeadLetters } from '../sim/dead-letters.ts';
+import { instanceSystem, type Op, stateOf, THREE } from '../sim/instance.ts';
+import type { PaxosInstance, PaxosTypes } from '../src/index.ts';
 
 export type PaxosWorld = World<PaxosTypes, Op>;
 

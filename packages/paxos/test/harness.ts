@@ -1,6 +1,6 @@
 /** The scenario harness for single-decree Paxos. */
 import { Scenario, textOf } from '@dsys/scenario-kit';
-import { type PaxosCore, type PaxosCoreOptions, type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
+import { type PaxosCore, type PaxosCoreOptions, type PaxosInstance, type PaxosTypes, paxos } from '../src/index.ts';
 
 export { textOf };
 

@@ -1,6 +1,6 @@
 /** Invalid instances are rejected with the name of the offending option. */
 import { expect, test } from 'vitest';
-import { type PaxosInstance, paxos } from '../src/index.js';
+import { type PaxosInstance, paxos } from '../src/index.ts';
 
 const members = ['n1', 'n2', 'n3'];
 const majority = { kind: 'majority', members };

@@ -1,8 +1,8 @@
 /** For every message of single-decree Paxos, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, type Row, type Table, testInvalidMessages } from '@dsys/scenario-kit';
-import type { PaxosMessage, PaxosTypes } from '../src/index.js';
-import { lowerBallots, otherBallots, PROMISED } from './ballot-rows.js';
-import { Harness, textOf } from './harness.js';
+import type { PaxosMessage, PaxosTypes } from '../src/index.ts';
+import { lowerBallots, otherBallots, PROMISED } from './ballot-rows.ts';
+import { Harness, textOf } from './harness.ts';
 
 const HIGHER = { ...PROMISED, round: 6, id: 'n3' };
 const value = bytesOf('a');

@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { rows } from './mutants.js';
+import { rows } from './mutants.ts';
 
 mutationTests(import.meta.url, rows);

@@ -1,6 +1,6 @@
 import type { Row } from '@dsys/mutation-kit';
-import { casRows } from './cas/mutants.js';
-import { logRows } from './multi/mutants.js';
+import { casRows } from './cas/mutants.ts';
+import { logRows } from './multi/mutants.ts';
 
 const SCENARIOS = ['test/mutants/scenarios.test.ts'];
 const PLAIN = ['paxos', 'paxos-fast'];

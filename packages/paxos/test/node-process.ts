@@ -3,8 +3,8 @@
  * and reports the decision to its parent.
  */
 
-import { PaxosNode } from '../src/driver/index.js';
-import { openParts } from './process-parts.js';
+import { PaxosNode } from '../src/driver/index.ts';
+import { openParts } from './process-parts.ts';
 
 const { how, ids, parts, rest } = await openParts('processes');
 const node = await PaxosNode[how]({ name: 'leader', acceptors: ids, ...parts });

@@ -1,8 +1,8 @@
 /** Ballot rounds and boot numbers that pass 2^31 and 2^32. */
 import { describe, expect, test } from 'vitest';
-import { cellOf } from '../src/cas/state.js';
-import { Harness as CasHarness } from './cas/harness.js';
-import { Harness as MultiHarness } from './multi/harness.js';
+import { cellOf } from '../src/cas/state.ts';
+import { Harness as CasHarness } from './cas/harness.ts';
+import { Harness as MultiHarness } from './multi/harness.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 /** `POST members` validates its input in the same way on Multi-Paxos, CASPaxos and Raft nodes. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { CasRegister, type MultiPaxosNode } from '../src/driver/index.js';
-import { operatorHandler } from '../src/operator/index.js';
-import { Cluster } from './multi/running.js';
+import { CasRegister, type MultiPaxosNode } from '../src/driver/index.ts';
+import { operatorHandler } from '../src/operator/index.ts';
+import { Cluster } from './multi/running.ts';
 
 let cluster: Cluster;
 beforeEach(() => {

@@ -3,8 +3,8 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { PaxosNode, type PaxosNodeOptions } from '../src/driver/index.js';
-import { operatorHandler } from '../src/operator/index.js';
+import { PaxosNode, type PaxosNodeOptions } from '../src/driver/index.ts';
+import { operatorHandler } from '../src/operator/index.ts';
 
 const ACCEPTORS = ['n1', 'n2', 'n3'];
 const bytes = (text: string) => new TextEncoder().encode(text);

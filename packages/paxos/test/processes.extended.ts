@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { on, once } from 'node:events';
 import { expect, test } from 'vitest';
-import { nodeProcesses } from './processes.js';
+import { nodeProcesses } from './processes.ts';
 
 /** Buffers each process's unread messages, because two can arrive together. */
 const unheard = new Map<ChildProcess, AsyncIterator<unknown[]>>();

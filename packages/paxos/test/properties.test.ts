@@ -3,7 +3,7 @@
  */
 import type { ProtocolUnderTest } from '@dsys/core/testing';
 import { nodeIds, testConformance } from '@dsys/scenario-kit/conformance';
-import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.js';
+import { type PaxosInstance, type PaxosTypes, paxos } from '../src/index.ts';
 
 const subject = (instance: Partial<PaxosInstance> = {}, nodeCount = 3): ProtocolUnderTest<PaxosTypes> => ({
   protocol: paxos({ name: 'laws', acceptors: nodeIds(nodeCount), ...instance }),

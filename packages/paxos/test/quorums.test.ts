@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkQuorums, disjointQuorums, intersects } from '../src/disjoint-quorums.js';
-import { fastQuorumSizes } from '../src/fast-quorums.js';
-import { checkQuorumSystem } from '../src/quorum-checks.js';
-import { hasQuorum, membersOf } from '../src/quorums.js';
+import { checkQuorums, disjointQuorums, intersects } from '../src/disjoint-quorums.ts';
+import { fastQuorumSizes } from '../src/fast-quorums.ts';
+import { checkQuorumSystem } from '../src/quorum-checks.ts';
+import { hasQuorum, membersOf } from '../src/quorums.ts';
 
 const names = (count) => Array.from({ length: count }, (_, i) => `n${i}`);
 const rows = [

@@ -1,8 +1,8 @@
 /** A notification of a write or a snapshot operation that is no longer pending has no effect. */
 import { expect, test } from 'vitest';
-import { Harness as CasHarness } from './cas/harness.js';
-import { Harness } from './harness.js';
-import { led } from './multi/scripted.js';
+import { Harness as CasHarness } from './cas/harness.ts';
+import { Harness } from './harness.ts';
+import { led } from './multi/scripted.ts';
 
 const PERSISTED = { type: 'persisted', id: 1, position: 1 } as const;
 

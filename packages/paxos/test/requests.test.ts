@@ -2,8 +2,8 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { PaxosNode, type PaxosNodeOptions } from '../src/driver/index.js';
-import { textOf } from './harness.js';
+import { PaxosNode, type PaxosNodeOptions } from '../src/driver/index.ts';
+import { textOf } from './harness.ts';
 
 const ACCEPTORS = ['n1', 'n2', 'n3'];
 const bytes = (text: string) => new TextEncoder().encode(text);

@@ -1,5 +1,5 @@
 /** Samples of every message and record, with and without optional fields. Fixtures pin their encodings. */
-import type { Ballot, PaxosMessage, PaxosRecord, Vote } from '../src/index.js';
+import type { Ballot, PaxosMessage, PaxosRecord, Vote } from '../src/index.ts';
 
 const ballot: Ballot = { round: 300, incarnation: 1, boot: 2, id: 'n1' };
 const higher: Ballot = { round: 301, incarnation: 2, boot: 1, id: 'Zürich' };

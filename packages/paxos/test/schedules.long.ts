@@ -1,7 +1,7 @@
 /** Short random schedules that include log corruption and full disks, since the simulated systems lose no disks. */
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 const SCHEDULES = 10_000;
 

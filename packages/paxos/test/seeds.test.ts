@@ -1,9 +1,9 @@
 /** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- paxos`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { RUN } from '../sim/cluster.js';
-import { variants } from '../sim/system.js';
-import { SINGLE } from './seeds.js';
+import { RUN } from '../sim/cluster.ts';
+import { variants } from '../sim/system.ts';
+import { SINGLE } from './seeds.ts';
 
 test.each(SINGLE)('%s: each instance decides one value under fault injection', (_name, system, run) => {
   const { failure, totals } = runSeeds(system, { ...run, operations: 150, recoveryUs: 900_000 }, 1, 1);

@@ -1,13 +1,13 @@
 /** The simulated systems of single-decree Paxos, Multi-Paxos and CASPaxos, with their titles and settings. */
-import { systems as cas } from '../sim/cas.systems.js';
-import { CAS_RUN } from '../sim/cas-cluster.js';
-import { casMembersJudge } from '../sim/cas-members.js';
-import { RUN } from '../sim/cluster.js';
-import { RUN as MULTI_RUN } from '../sim/multi-cluster.js';
-import { systems as multi } from '../sim/multi-paxos.systems.js';
-import { judge } from '../sim/multi-store.js';
-import { system as fast } from '../sim/paxos-fast.system.js';
-import { system as classic } from '../sim/system.js';
+import { systems as cas } from '../sim/cas.systems.ts';
+import { CAS_RUN } from '../sim/cas-cluster.ts';
+import { casMembersJudge } from '../sim/cas-members.ts';
+import { RUN } from '../sim/cluster.ts';
+import { RUN as MULTI_RUN } from '../sim/multi-cluster.ts';
+import { systems as multi } from '../sim/multi-paxos.systems.ts';
+import { judge } from '../sim/multi-store.ts';
+import { system as fast } from '../sim/paxos-fast.system.ts';
+import { system as classic } from '../sim/system.ts';
 
 export const SINGLE = [
   ['three nodes', classic, RUN],

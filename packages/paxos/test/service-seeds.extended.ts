@@ -1,9 +1,9 @@
 import { testLifeCycle } from '@dsys/scenario-kit/seeds';
 import type { HistoryEvent } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import * as deploy from '../sim/paxos-deploy.system.js';
-import * as service from '../sim/paxos-service.system.js';
-import { systems as peers } from '../sim/peers.systems.js';
+import * as deploy from '../sim/paxos-deploy.system.ts';
+import * as service from '../sim/paxos-service.system.ts';
+import { systems as peers } from '../sim/peers.systems.ts';
 
 testLifeCycle(service);
 testLifeCycle(deploy);

@@ -1,7 +1,7 @@
 import { explore } from '@dsys/check';
 import { describe, expect, test } from 'vitest';
-import { choose } from '../src/single/choose.js';
-import { atOnce, change, chosen, classic, count, latest, paxos } from './single-round.js';
+import { choose } from '../src/single/choose.ts';
+import { atOnce, change, chosen, classic, count, latest, paxos } from './single-round.ts';
 
 const agree = { 'one value is chosen': (state) => new Set(chosen(state)).size <= 1 };
 

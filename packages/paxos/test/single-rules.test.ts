@@ -1,10 +1,10 @@
 /** The rules of the single-decree acceptor, learner and proposer. n1 receives hand-written messages. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { FAST_BALLOT, isRecovery, recoveryBallot } from '../src/ballot.js';
-import { MAX_ROUND } from '../src/codec/limits.js';
-import { type Ballot, compareBallots, disjointQuorums, hasQuorum, type PaxosMessage } from '../src/index.js';
-import { Harness } from './harness.js';
+import { FAST_BALLOT, isRecovery, recoveryBallot } from '../src/ballot.ts';
+import { MAX_ROUND } from '../src/codec/limits.ts';
+import { type Ballot, compareBallots, disjointQuorums, hasQuorum, type PaxosMessage } from '../src/index.ts';
+import { Harness } from './harness.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

@@ -1,9 +1,9 @@
 /** Rolling upgrade to a mock next release, and rollback. */
 import type { Filter } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { NewerDisk } from '../src/index.js';
-import { mockUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { Harness } from './harness.js';
+import { NewerDisk } from '../src/index.ts';
+import { mockUpgrade, needsNewer } from '../src/upgrade-testing.ts';
+import { Harness } from './harness.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const { older, newer } = mockUpgrade({ name: 'test', acceptors: NODES });

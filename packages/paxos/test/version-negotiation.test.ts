@@ -1,9 +1,9 @@
 /** Multi-Paxos and CASPaxos use a newer format only while every member reads it, and open each exchange in version 1. */
 import { expect, test } from 'vitest';
-import { mockCasUpgrade, mockLogUpgrade, needsNewer } from '../src/upgrade-testing.js';
-import { Harness as CasHarness } from './cas/harness.js';
-import { Harness } from './multi/harness.js';
-import { accept, ballotOf, commit, flushed, prepare, receive, sent, THREE } from './multi/scripted.js';
+import { mockCasUpgrade, mockLogUpgrade, needsNewer } from '../src/upgrade-testing.ts';
+import { Harness as CasHarness } from './cas/harness.ts';
+import { Harness } from './multi/harness.ts';
+import { accept, ballotOf, commit, flushed, prepare, receive, sent, THREE } from './multi/scripted.ts';
 
 /** Returns a Multi-Paxos cluster in which these nodes run the newer release, and n1 has chosen a command. */
 function upgraded(ids: readonly string[]): Harness {

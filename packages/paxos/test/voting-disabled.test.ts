@@ -2,8 +2,8 @@
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { CasRegister, PaxosNode } from '../src/driver/index.js';
-import { operatorHandler } from '../src/operator/index.js';
+import { CasRegister, PaxosNode } from '../src/driver/index.ts';
+import { operatorHandler } from '../src/operator/index.ts';
 
 const PAXOS = [PaxosNode, { name: 'c', acceptors: ['n1'] }] as const;
 const CAS = [CasRegister, { cluster: 'c', members: [{ id: 'n1' }] }] as const;

@@ -14,9 +14,9 @@ import { parseArgs } from 'node:util';
 import { alternate, Bench, spread } from '@dsys/bench-kit';
 import type { PbftStatus } from '@dsys/pbft/driver';
 import { connect } from '@dsys/pbft/service';
-import { MEMBERS } from '../test/service/directories.js';
-import { type ServedCluster, start } from './served-processes.js';
-import { LOAD, overallRate, prepareService, startService } from './service-cluster.js';
+import { MEMBERS } from '../test/service/directories.ts';
+import { type ServedCluster, start } from './served-processes.ts';
+import { LOAD, overallRate, prepareService, startService } from './service-cluster.ts';
 
 const LARGE_RECORDS = 100_000;
 

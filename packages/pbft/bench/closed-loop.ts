@@ -1,7 +1,7 @@
 /** The loop of a client process. It answers each input line `CLIENTS DEPTH SECONDS` with a `Measurement` as JSON. */
 import { createInterface } from 'node:readline';
 import { quantile } from '@dsys/bench-kit';
-import type { Measurement } from './served-processes.js';
+import type { Measurement } from './served-processes.ts';
 
 /** Makes one request, and resolves with whether it was applied. */
 export type Request = () => Promise<boolean>;

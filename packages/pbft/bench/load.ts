@@ -12,7 +12,7 @@ import * as clientsApi from '@dsys/pbft/clients';
 import * as driverApi from '@dsys/pbft/driver';
 import { memoryNetwork, type Transport } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { keyOf, seedOf } from './keys.js';
+import { keyOf, seedOf } from './keys.ts';
 
 type Api = typeof clientsApi & typeof driverApi;
 

@@ -19,9 +19,9 @@ import { NO_FAULTS, type Profile, simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { pbftSystem, RUN } from '../sim/cluster.js';
-import { Verifiers } from '../src/driver/verifiers.js';
-import { measureLoads } from './load.js';
+import { pbftSystem, RUN } from '../sim/cluster.ts';
+import { Verifiers } from '../src/driver/verifiers.ts';
+import { measureLoads } from './load.ts';
 
 const bench = new Bench('pbft', { peers: ['@noble/curves'], from: import.meta.url });
 const quick = bench.isQuick;

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { clientCredentials, PbftClient } from '@dsys/pbft/clients';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { WebSocket } from 'ws';
-import { runLoads } from './closed-loop.js';
-import { keyOf } from './keys.js';
-import type { Settings } from './served-cluster.js';
+import { runLoads } from './closed-loop.ts';
+import { keyOf } from './keys.ts';
+import type { Settings } from './served-cluster.ts';
 
 const OPERATION = new Uint8Array(256);
 

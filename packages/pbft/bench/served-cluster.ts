@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { certify } from '@dsys/machine-kit/certificates';
 import { freePort } from '@dsys/machine-kit/ports';
 import type { PbftCluster } from '@dsys/pbft';
-import { keyOf } from './keys.js';
-import { type ServedCluster, startProcesses } from './served-processes.js';
+import { keyOf } from './keys.ts';
+import { type ServedCluster, startProcesses } from './served-processes.ts';
 
 /** The contents of `settings.json`, which all processes read. */
 export interface Settings {

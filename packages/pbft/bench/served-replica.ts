@@ -9,8 +9,8 @@ import { openTcp } from '@dsys/transport/tcp';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { openLog } from '@dsys/wal/file';
 import { WebSocketServer } from 'ws';
-import { keyOf } from './keys.js';
-import type { Settings } from './served-cluster.js';
+import { keyOf } from './keys.ts';
+import type { Settings } from './served-cluster.ts';
 
 const [folder, id] = process.argv.slice(2) as [string, string];
 const read = (name: string) => readFileSync(join(folder, name), 'utf8');

@@ -12,9 +12,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { alternate, Bench, type Round, ratioSpread, spread } from '@dsys/bench-kit';
-import { startBftSmart } from './bft-smart/cluster.js';
-import { startCluster } from './served-cluster.js';
-import type { Measurement, ServedCluster } from './served-processes.js';
+import { startBftSmart } from './bft-smart/cluster.ts';
+import { startCluster } from './served-cluster.ts';
+import type { Measurement, ServedCluster } from './served-processes.ts';
 
 const NORMAL = { title: 'bundles: 8 clients with 50 requests each', clients: 8, depth: 50, seconds: 2 };
 const OVERLOAD = { title: 'bundles: 64 clients with 50 requests each', clients: 64, depth: 50, seconds: 4 };

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from '@dsys/bench-kit/served';
 import { newCheckpointSlots } from '@dsys/pbft/service';
-import { createCluster, MEMBERS } from '../test/service/directories.js';
-import { type Load, type Measurement, type ServedCluster, startProcesses } from './served-processes.js';
+import { createCluster, MEMBERS } from '../test/service/directories.ts';
+import { type Load, type Measurement, type ServedCluster, startProcesses } from './served-processes.ts';
 
 export const LOAD: Load = { clients: 8, depth: 50 };
 const DEFAULT_SLOTS = newCheckpointSlots(MEMBERS.length);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { connect, defineService, replicate } from '@dsys/pbft/service';
-import { runLoads } from './closed-loop.js';
+import { runLoads } from './closed-loop.ts';
 
 const [folder, count, id] = process.argv.slice(2) as [string, string, string?];
 const records = Number(count);

@@ -5,9 +5,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { alternate, Bench, ratioSpread, spread } from '@dsys/bench-kit';
-import { startCluster } from './served-cluster.js';
-import type { ServedCluster } from './served-processes.js';
-import { LOAD, overallRate, startService } from './service-cluster.js';
+import { startCluster } from './served-cluster.ts';
+import type { ServedCluster } from './served-processes.ts';
+import { LOAD, overallRate, startService } from './service-cluster.ts';
 
 const bench = new Bench('pbft-service', { from: import.meta.url });
 // Avoid /tmp, which may be in memory.

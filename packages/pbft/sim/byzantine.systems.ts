@@ -1,9 +1,9 @@
 /** Clusters with Byzantine replicas. `npm run sim -- NAME` runs one of them. */
 import { systemTable } from '@dsys/scenario-kit/systems';
-import { anyAttack, onlyEquivocation } from './byzantine.js';
-import { MINIMUM_ACTIVITY, pbftSystem, RUN, SHOW } from './cluster.js';
-import { SECOND, withTwins } from './twins.js';
-import { judge } from './workload.js';
+import { anyAttack, onlyEquivocation } from './byzantine.ts';
+import { MINIMUM_ACTIVITY, pbftSystem, RUN, SHOW } from './cluster.ts';
+import { SECOND, withTwins } from './twins.ts';
+import { judge } from './workload.ts';
 
 /** One more Byzantine replica than the cluster tolerates. Safety is expected to fail. */
 export const twoLiars = pbftSystem({ name: 'pbft-two-liars', liars: ['n1', 'n4'], tamper: onlyEquivocation });

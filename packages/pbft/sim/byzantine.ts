@@ -10,8 +10,8 @@
  */
 import { below, pick, type Random } from '@dsys/core';
 import type { OutgoingFrame, Tamper } from '@dsys/sim';
-import { EMPTY_DIGEST } from '../src/authentication/digest.js';
-import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.js';
+import { EMPTY_DIGEST } from '../src/authentication/digest.ts';
+import { type PbftCluster, type PbftMessage, pbft, UNSIGNED, type Vote } from '../src/index.ts';
 
 type Attack = (message: PbftMessage, sent: OutgoingFrame, random: Random) => readonly PbftMessage[];
 

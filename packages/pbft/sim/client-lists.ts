@@ -1,9 +1,9 @@
 /** Replicas whose lists of authorized clients differ, as while a new client key is being distributed. */
 import type { Protocol } from '@dsys/core';
 import type { WorldGuard } from '@dsys/sim';
-import { decodeMessage } from '../src/codec/messages.js';
-import { type Cluster, decodeRequest, type PbftTypes, signaturesIn } from '../src/index.js';
-import { stateless, withLayer } from './layer.js';
+import { decodeMessage } from '../src/codec/messages.ts';
+import { type Cluster, decodeRequest, type PbftTypes, signaturesIn } from '../src/index.ts';
+import { stateless, withLayer } from './layer.ts';
 
 /** The replicas that authorize a client, by the remainder of its number modulo 16. All authorize the other clients. */
 const AUTHORIZED_BY: Readonly<Record<number, readonly string[]>> = {

@@ -2,8 +2,8 @@
 import { writeFixedBytes } from '@dsys/codec';
 import type { Entry } from '@dsys/core';
 import type { SynchronousMachine } from '@dsys/core/sessions';
-import { ClientTable, classifyAll, type ServiceRules } from '../src/reply-cache/table.js';
-import type { PbftEntry } from '../src/types.js';
+import { ClientTable, classifyAll, type ServiceRules } from '../src/reply-cache/table.ts';
+import type { PbftEntry } from '../src/types.ts';
 
 /** A state machine wrapped in a reply cache. */
 export interface ClientMachine<M extends SynchronousMachine> extends SynchronousMachine {

@@ -7,14 +7,14 @@
  * passes a random seed in that field.
  */
 import { below, type Input, type Random, type Ref, seededRandom } from '@dsys/core';
-import { PROBE_TIMESTAMP } from '../src/clients/probe.js';
-import { Timestamps } from '../src/clients/timestamps.js';
-import { decodeRequest, type PbftCore, type PbftTypes } from '../src/index.js';
-import { decodeOutcome } from '../src/reply-cache/results.js';
-import { MAX_CACHED_REQUESTS } from '../src/reply-cache/table.js';
-import type { Layer, Outputs } from './layer.js';
-import { FILLER } from './store.js';
-import { askedAs } from './symbolic.js';
+import { PROBE_TIMESTAMP } from '../src/clients/probe.ts';
+import { Timestamps } from '../src/clients/timestamps.ts';
+import { decodeRequest, type PbftCore, type PbftTypes } from '../src/index.ts';
+import { decodeOutcome } from '../src/reply-cache/results.ts';
+import { MAX_CACHED_REQUESTS } from '../src/reply-cache/table.ts';
+import type { Layer, Outputs } from './layer.ts';
+import { FILLER } from './store.ts';
+import { askedAs } from './symbolic.ts';
 
 export const SHARED = 'shared';
 

@@ -10,18 +10,18 @@ import type {
   TraceFormatters,
   World,
 } from '@dsys/sim';
-import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
-import { coverage, oneOrder, persistBeforeSend, stateOf } from './monitors.js';
+import { checkCluster, type PbftCluster, type PbftTypes, pbft } from '../src/index.ts';
+import { coverage, oneOrder, persistBeforeSend, stateOf } from './monitors.ts';
 import {
   allowedTimeoutMs,
   atMostOnce,
   boundedMemory,
   boundedWaiting,
   justifiedViewChanges,
-} from './request-monitors.js';
-import { store } from './store.js';
-import { guardOf } from './symbolic.js';
-import { type Op, workloadOf } from './workload.js';
+} from './request-monitors.ts';
+import { store } from './store.ts';
+import { guardOf } from './symbolic.ts';
+import { type Op, workloadOf } from './workload.ts';
 
 /** Options of a simulated cluster. */
 export interface ClusterOptions {

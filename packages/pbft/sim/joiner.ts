@@ -3,9 +3,9 @@
  * contacts it, and fetches the history from that member.
  */
 import type { CoreOf, Input, Protocol, Recovered } from '@dsys/core';
-import { type PbftCluster, type PbftCore, type PbftTypes, pbft, type Transition } from '../src/index.js';
-import { replay } from '../src/storage/replay.js';
-import type { Outputs } from './layer.js';
+import { type PbftCluster, type PbftCore, type PbftTypes, pbft, type Transition } from '../src/index.ts';
+import { replay } from '../src/storage/replay.ts';
+import type { Outputs } from './layer.ts';
 
 export function withJoiner(of: PbftCluster, id: string): Protocol<PbftTypes> {
   const protocol = pbft(of);

@@ -1,6 +1,6 @@
 /** Wraps a protocol so that a layer with its own state sits between the simulator and each core. */
 import type { CoreOf, Input, Output, Protocol, Recovery } from '@dsys/core';
-import type { PbftCore, PbftTypes } from '../src/index.js';
+import type { PbftCore, PbftTypes } from '../src/index.ts';
 
 export type Outputs = Output<PbftTypes>[];
 

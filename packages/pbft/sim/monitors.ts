@@ -2,7 +2,7 @@
 
 import { PersistentArray } from '@dsys/scenario-kit/systems';
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftTypes } from '../src/index.js';
+import type { PbftCore, PbftEntry, PbftMessage, PbftRecord, PbftState, PbftTypes } from '../src/index.ts';
 
 type Event = WorldEvent<PbftTypes>;
 type Stepped = Extract<Event, { type: 'stepped' }>;

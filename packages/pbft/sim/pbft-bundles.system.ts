@@ -1,16 +1,16 @@
 /** Four replicas, one of them Byzantine, and clients that send bundles. `npm run sim -- pbft-bundles` */
 import type { System } from '@dsys/sim';
-import { checkCluster, type PbftTypes } from '../src/index.js';
-import type { BundleApplied } from '../src/ordering/callers.js';
-import { anyAttack } from './byzantine.js';
-import { clusterOf, pbftSystem } from './cluster.js';
-import { stepMonitor } from './request-monitors.js';
-import { operationOf } from './store.js';
-import { askedAs, bundledAs } from './symbolic.js';
-import type { Op } from './workload.js';
+import { checkCluster, type PbftTypes } from '../src/index.ts';
+import type { BundleApplied } from '../src/ordering/callers.ts';
+import { anyAttack } from './byzantine.ts';
+import { clusterOf, pbftSystem } from './cluster.ts';
+import { stepMonitor } from './request-monitors.ts';
+import { operationOf } from './store.ts';
+import { askedAs, bundledAs } from './symbolic.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const cluster = checkCluster(clusterOf(4));
 

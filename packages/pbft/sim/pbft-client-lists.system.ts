@@ -1,13 +1,13 @@
 /** Four replicas that authorize different clients. `npm run sim -- pbft-client-lists` */
 import type { System } from '@dsys/sim';
-import { checkCluster, type PbftEntry, type PbftTypes, pbft } from '../src/index.js';
-import { authorizes, guardWithClientList, withClientLists } from './client-lists.js';
-import { clusterOf, pbftSystem } from './cluster.js';
-import { stepMonitor } from './request-monitors.js';
-import type { Op } from './workload.js';
+import { checkCluster, type PbftEntry, type PbftTypes, pbft } from '../src/index.ts';
+import { authorizes, guardWithClientList, withClientLists } from './client-lists.ts';
+import { clusterOf, pbftSystem } from './cluster.ts';
+import { stepMonitor } from './request-monitors.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const cluster = checkCluster(clusterOf(4));
 

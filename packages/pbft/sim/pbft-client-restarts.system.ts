@@ -1,19 +1,19 @@
 /** Clients that share a key and restart with wrong clocks. `npm run sim -- pbft-client-restarts` */
 import { below } from '@dsys/core';
 import type { System } from '@dsys/sim';
-import { PROBE_TIMESTAMP } from '../src/clients/probe.js';
-import { checkCluster, type PbftEntry, type PbftTypes, pbft } from '../src/index.js';
-import { decodeOutcome } from '../src/reply-cache/results.js';
-import { ClientProcess, LATEST_START, SHARED } from './client-process.js';
-import { clusterOf, pbftSystem } from './cluster.js';
-import { withLayer } from './layer.js';
-import { stepMonitor } from './request-monitors.js';
-import { FILLER, operationOf } from './store.js';
-import { askedAs } from './symbolic.js';
-import { draw, type Op } from './workload.js';
+import { PROBE_TIMESTAMP } from '../src/clients/probe.ts';
+import { checkCluster, type PbftEntry, type PbftTypes, pbft } from '../src/index.ts';
+import { decodeOutcome } from '../src/reply-cache/results.ts';
+import { ClientProcess, LATEST_START, SHARED } from './client-process.ts';
+import { clusterOf, pbftSystem } from './cluster.ts';
+import { withLayer } from './layer.ts';
+import { stepMonitor } from './request-monitors.ts';
+import { FILLER, operationOf } from './store.ts';
+import { askedAs } from './symbolic.ts';
+import { draw, type Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const cluster = checkCluster(clusterOf(4));
 

@@ -1,9 +1,9 @@
 /** Simulates a service of 4 to 7 members in the liveness mode, in which the faults of up to f members never end. */
 import { keyValue, linearizable } from '@dsys/check';
 import { lastingFaultsSystem, outcomeOf } from '@dsys/scenario-kit/lasting';
-import { defineService } from '../src/service/replicated/definition.js';
-import { Deployment, split } from './service/deployment.js';
-import { useSymbolicKeys } from './service/symbolic-keys.js';
+import { defineService } from '../src/service/replicated/definition.ts';
+import { Deployment, split } from './service/deployment.ts';
+import { useSymbolicKeys } from './service/symbolic-keys.ts';
 
 const texts = defineService({
   state: new Map<string, string>(),

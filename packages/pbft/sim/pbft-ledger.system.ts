@@ -19,14 +19,14 @@ import {
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
 import type { Transport } from '@dsys/transport';
-import { SERVICE_VERSION, UPGRADE_VERSION } from '../src/codec/limits.js';
-import { encodeOperation } from '../src/service/replicated/operation.js';
-import type { PbftMember, PbftServiceClient } from '../src/service/types.js';
-import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.js';
-import { Audit, type CallName, type Ledger, ledgerOf, OUTCOMES } from './service/ledger.js';
-import { withFalseReplies, withFalseSnapshots } from './service/liar.js';
-import { backoffEndsInTime, doublingsOf, maxBackoffMs } from './service/overload-backoff.js';
-import { useSymbolicKeys } from './service/symbolic-keys.js';
+import { SERVICE_VERSION, UPGRADE_VERSION } from '../src/codec/limits.ts';
+import { encodeOperation } from '../src/service/replicated/operation.ts';
+import type { PbftMember, PbftServiceClient } from '../src/service/types.ts';
+import { CLIENTS, Deployment, MEMBERS, split } from './service/deployment.ts';
+import { Audit, type CallName, type Ledger, ledgerOf, OUTCOMES } from './service/ledger.ts';
+import { withFalseReplies, withFalseSnapshots } from './service/liar.ts';
+import { backoffEndsInTime, doublingsOf, maxBackoffMs } from './service/overload-backoff.ts';
+import { useSymbolicKeys } from './service/symbolic-keys.ts';
 
 const FAULTS_US = 6_000_000;
 /** The time after the faults within which every member must have caught up. */

@@ -2,20 +2,20 @@
 import { below } from '@dsys/core';
 import type { Monitor, System, World, WorldGuard } from '@dsys/sim';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { approvalText } from '../src/authentication/statement.js';
-import { decodeMessage } from '../src/codec/messages.js';
-import { type Cluster, checkCluster, encodeRequest, type PbftEntry, type PbftTypes } from '../src/index.js';
-import { checkChange, nextCluster } from '../src/reconfiguration/change.js';
-import { reconfigurationRequest } from '../src/reconfiguration/request.js';
-import { checkRecovery, clusterOf, pbftSystem, SHOW } from './cluster.js';
-import { withJoiner } from './joiner.js';
-import { stateOf } from './monitors.js';
-import { stepMonitor } from './request-monitors.js';
-import { guardOf, symbolic } from './symbolic.js';
-import type { Op } from './workload.js';
+import { approvalText } from '../src/authentication/statement.ts';
+import { decodeMessage } from '../src/codec/messages.ts';
+import { type Cluster, checkCluster, encodeRequest, type PbftEntry, type PbftTypes } from '../src/index.ts';
+import { checkChange, nextCluster } from '../src/reconfiguration/change.ts';
+import { reconfigurationRequest } from '../src/reconfiguration/request.ts';
+import { checkRecovery, clusterOf, pbftSystem, SHOW } from './cluster.ts';
+import { withJoiner } from './joiner.ts';
+import { stateOf } from './monitors.ts';
+import { stepMonitor } from './request-monitors.ts';
+import { guardOf, symbolic } from './symbolic.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const JOINER = 'n5';
 const REMOVED = 'c2';

@@ -7,21 +7,21 @@ import { below, pick, type Random } from '@dsys/core';
 import { decodeCallResult, decodeValue, encodeCall, encodeValue, RESULT_KIND } from '@dsys/core/service/internal';
 import type { SynchronousMachine } from '@dsys/core/sessions';
 import type { System } from '@dsys/sim';
-import { checkCluster, type PbftEntry, type PbftTypes } from '../src/index.js';
-import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.js';
-import { defineService, pbftHandlersOf } from '../src/service/replicated/definition.js';
-import { Executor } from '../src/service/replicated/executor.js';
-import { encodeOperation } from '../src/service/replicated/operation.js';
-import { serviceRulesOf } from '../src/service/replicated/signed-results.js';
-import { anyAttack } from './byzantine.js';
-import { clientMachine } from './client-machine.js';
-import { clusterOf, pbftSystem } from './cluster.js';
-import { stepMonitor } from './request-monitors.js';
-import { askedAs } from './symbolic.js';
-import type { Op } from './workload.js';
+import { checkCluster, type PbftEntry, type PbftTypes } from '../src/index.ts';
+import { decodeOutcome, encodeOutcome } from '../src/reply-cache/results.ts';
+import { defineService, pbftHandlersOf } from '../src/service/replicated/definition.ts';
+import { Executor } from '../src/service/replicated/executor.ts';
+import { encodeOperation } from '../src/service/replicated/operation.ts';
+import { serviceRulesOf } from '../src/service/replicated/signed-results.ts';
+import { anyAttack } from './byzantine.ts';
+import { clientMachine } from './client-machine.ts';
+import { clusterOf, pbftSystem } from './cluster.ts';
+import { stepMonitor } from './request-monitors.ts';
+import { askedAs } from './symbolic.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const cluster = checkCluster(clusterOf(4));
 /** `pbft-ledger` covers the later format versions. */

@@ -1,14 +1,14 @@
 /** Four replicas, one of which delays and replays requests. `npm run sim -- pbft-slow-primary` */
 import type { System } from '@dsys/sim';
-import { type PbftTypes, pbft } from '../src/index.js';
-import { pbftSystem } from './cluster.js';
-import { withLayer } from './layer.js';
-import { noQueuedReplays, stepMonitor } from './request-monitors.js';
-import { SlowPrimary } from './slow-primary.js';
-import type { Op } from './workload.js';
+import { type PbftTypes, pbft } from '../src/index.ts';
+import { pbftSystem } from './cluster.ts';
+import { withLayer } from './layer.ts';
+import { noQueuedReplays, stepMonitor } from './request-monitors.ts';
+import { SlowPrimary } from './slow-primary.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const SLOW = 'n1';
 const HONEST = ['n2', 'n3', 'n4'];

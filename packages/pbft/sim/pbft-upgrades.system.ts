@@ -1,13 +1,13 @@
 /** Four replicas that restart as the current or the mock next release, in any order. `npm run sim -- pbft-upgrades` */
 import { randomRelease } from '@dsys/scenario-kit/systems';
 import type { Monitor, System } from '@dsys/sim';
-import { mockUpgrade, mockUpgradeAuthenticator, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import type { PbftTypes } from '../src/index.js';
-import { clusterOf, pbftSystem } from './cluster.js';
-import type { Op } from './workload.js';
+import { mockUpgrade, mockUpgradeAuthenticator, needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import type { PbftTypes } from '../src/index.ts';
+import { clusterOf, pbftSystem } from './cluster.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const { older, newer } = mockUpgrade(clusterOf(4));
 const plain = pbftSystem({ name: 'pbft-upgrades', protocol: () => newer });

@@ -1,13 +1,13 @@
 /** The invariants of request handling, checked on the honest replicas. */
 import type { Monitor, Report, WorldEvent } from '@dsys/sim';
-import type { PbftState, PbftTypes, Request } from '../src/index.js';
-import { bodyOf } from '../src/ordering/batches.js';
-import { representativeOf } from '../src/ordering/forwarding.js';
-import type { PendingRequest } from '../src/ordering/state.js';
-import { decodeOutcome } from '../src/reply-cache/results.js';
-import { isPrimary, lowWatermark, mayVote } from '../src/state.js';
-import { stateOf } from './monitors.js';
-import { EXECUTED_TWICE } from './store.js';
+import type { PbftState, PbftTypes, Request } from '../src/index.ts';
+import { bodyOf } from '../src/ordering/batches.ts';
+import { representativeOf } from '../src/ordering/forwarding.ts';
+import type { PendingRequest } from '../src/ordering/state.ts';
+import { decodeOutcome } from '../src/reply-cache/results.ts';
+import { isPrimary, lowWatermark, mayVote } from '../src/state.ts';
+import { stateOf } from './monitors.ts';
+import { EXECUTED_TWICE } from './store.ts';
 
 type Stepped = Extract<WorldEvent<PbftTypes>, { type: 'stepped' }>;
 type State = Readonly<PbftState>;

@@ -3,9 +3,9 @@
  * interval and just before the backups' timeout. In any role, it sends executed requests to all replicas again.
  */
 import type { Input } from '@dsys/core';
-import type { PbftCore, PbftTypes, Request } from '../src/index.js';
-import { isPrimary } from '../src/state.js';
-import type { Layer, Outputs } from './layer.js';
+import type { PbftCore, PbftTypes, Request } from '../src/index.ts';
+import { isPrimary } from '../src/state.ts';
+import type { Layer, Outputs } from './layer.ts';
 
 /** The fraction of the view change timeout for which each request is held. */
 const DELAY = 0.8;

@@ -1,7 +1,7 @@
 /** The state machine of simulated clusters: a few registers, wrapped in the reply cache. */
 import type { SynchronousMachine } from '@dsys/core/sessions';
 import type { Machine } from '@dsys/sim';
-import { clientMachine } from './client-machine.js';
+import { clientMachine } from './client-machine.ts';
 
 /** Keys `0..KEYS − 1`. */
 export const KEYS = 16;

@@ -4,9 +4,9 @@
  */
 import { isDecodeError } from '@dsys/codec';
 import type { WorldGuard } from '@dsys/sim';
-import { ObjectCache, placeOf } from '../src/authentication/object-cache.js';
-import { type Bundled, decodeRequests, encodeBundle } from '../src/codec/bundles.js';
-import { messageIn } from '../src/codec/messages.js';
+import { ObjectCache, placeOf } from '../src/authentication/object-cache.ts';
+import { type Bundled, decodeRequests, encodeBundle } from '../src/codec/bundles.ts';
+import { messageIn } from '../src/codec/messages.ts';
 import {
   type Cluster,
   encodeRequest,
@@ -15,7 +15,7 @@ import {
   type SignedPayload,
   signaturesIn,
   signFrame,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 /**
  * Hashes signer and payload to two 32-bit words. It reads four bytes at a time, because every message is signed and

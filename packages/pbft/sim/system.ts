@@ -1,10 +1,10 @@
 /** Four replicas that crash. `npm run sim -- pbft` */
 import type { System } from '@dsys/sim';
-import type { PbftTypes } from '../src/index.js';
-import { pbftSystem } from './cluster.js';
-import type { Op } from './workload.js';
+import type { PbftTypes } from '../src/index.ts';
+import { pbftSystem } from './cluster.ts';
+import type { Op } from './workload.ts';
 
-export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { MINIMUM_ACTIVITY as minimumActivity, RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 export const system: System<PbftTypes, Op> = pbftSystem({ name: 'pbft' });

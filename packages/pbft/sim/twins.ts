@@ -4,8 +4,8 @@
  * different messages to its copies.
  */
 import type { Output, Protocol } from '@dsys/core';
-import { type PbftCluster, type PbftTypes, pbft } from '../src/index.js';
-import { stateless, withLayer } from './layer.js';
+import { type PbftCluster, type PbftTypes, pbft } from '../src/index.ts';
+import { stateless, withLayer } from './layer.ts';
 
 const TWIN = 'n1';
 /** The simulator's node ID for the second copy. */

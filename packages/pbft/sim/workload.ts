@@ -2,10 +2,10 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
-import type { Cluster, PbftTypes } from '../src/index.js';
-import { decodeOutcome } from '../src/reply-cache/results.js';
-import { type Identified, KEYS, operationOf } from './store.js';
-import { askedAs } from './symbolic.js';
+import type { Cluster, PbftTypes } from '../src/index.ts';
+import { decodeOutcome } from '../src/reply-cache/results.ts';
+import { type Identified, KEYS, operationOf } from './store.ts';
+import { askedAs } from './symbolic.ts';
 
 /** A command with its client and timestamp. `isAgain` marks a retry of an earlier request. */
 export type Op = Identified & { readonly isAgain: boolean };

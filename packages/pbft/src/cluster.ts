@@ -32,9 +32,9 @@ import {
   MAX_SEQUENCE,
   MAX_WINDOW_SLOTS,
   SIGNATURE_BYTES,
-} from './codec/limits.js';
-import type { StableCheckpoint } from './message.js';
-import type { CheckpointId } from './reconfiguration/types.js';
+} from './codec/limits.ts';
+import type { StableCheckpoint } from './message.ts';
+import type { CheckpointId } from './reconfiguration/types.ts';
 
 /** A member of the cluster. */
 export interface PbftReplica {

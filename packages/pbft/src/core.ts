@@ -24,11 +24,11 @@
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { hasSupportLapsed, onBundleQuery, onBundleReply } from './bundles/support.js';
-import { broadcastStatus, onBatch, onDecided, onFetchBatch, onStatus } from './checkpoints/catch-up.js';
-import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints/checkpoints.js';
-import { forgetDelivered, paced } from './checkpoints/pacing.js';
-import { onRequestCheckpoint, padSlots, requestCheckpoint } from './checkpoints/padding.js';
+import { hasSupportLapsed, onBundleQuery, onBundleReply } from './bundles/support.ts';
+import { broadcastStatus, onBatch, onDecided, onFetchBatch, onStatus } from './checkpoints/catch-up.ts';
+import { continueDigest, onCheckpoint, onSnapshotted } from './checkpoints/checkpoints.ts';
+import { forgetDelivered, paced } from './checkpoints/pacing.ts';
+import { onRequestCheckpoint, padSlots, requestCheckpoint } from './checkpoints/padding.ts';
 import {
   onBaseDurable,
   onFetchState,
@@ -36,13 +36,13 @@ import {
   onStable,
   onState,
   sendChunk,
-} from './checkpoints/state-transfer.js';
-import { fingerprintState } from './fingerprint.js';
-import type { PbftMessage } from './message.js';
-import { execute, onApplied } from './ordering/execution.js';
-import { needsVouches, onVouches, resendRequests, sendVouchedProposal } from './ordering/forwarding.js';
-import { advance, onCommit, onPrePrepare, onPrepare, sendProposal } from './ordering/normal-case.js';
-import { fillSlots, forgetBundled, onRequests, propose } from './ordering/requests.js';
+} from './checkpoints/state-transfer.ts';
+import { fingerprintState } from './fingerprint.ts';
+import type { PbftMessage } from './message.ts';
+import { execute, onApplied } from './ordering/execution.ts';
+import { needsVouches, onVouches, resendRequests, sendVouchedProposal } from './ordering/forwarding.ts';
+import { advance, onCommit, onPrePrepare, onPrepare, sendProposal } from './ordering/normal-case.ts';
+import { fillSlots, forgetBundled, onRequests, propose } from './ordering/requests.ts';
 import {
   enterEpoch,
   onFinalCheckpoint,
@@ -50,14 +50,14 @@ import {
   onOtherEpoch,
   sendFinalCheckpoint,
   withEpoch,
-} from './reconfiguration/epoch-change.js';
-import { type PbftState, peersOf } from './state.js';
-import { onPersisted, onWriteRefused, write, writeServiceVersion } from './storage/durability.js';
-import type { PendingWrite } from './storage/state.js';
-import type { Outputs, PbftTypes } from './types.js';
-import { onSuspicions, resendSuspicions, suspect } from './view-change/suspicion.js';
-import { armTimer, decayBackoff } from './view-change/timeouts.js';
-import { onNewView, onViewChange, sendNewView, sendViewChange } from './view-change/view-change.js';
+} from './reconfiguration/epoch-change.ts';
+import { type PbftState, peersOf } from './state.ts';
+import { onPersisted, onWriteRefused, write, writeServiceVersion } from './storage/durability.ts';
+import type { PendingWrite } from './storage/state.ts';
+import type { Outputs, PbftTypes } from './types.ts';
+import { onSuspicions, resendSuspicions, suspect } from './view-change/suspicion.ts';
+import { armTimer, decayBackoff } from './view-change/timeouts.ts';
+import { onNewView, onViewChange, sendNewView, sendViewChange } from './view-change/view-change.ts';
 
 /**
  * The deterministic core of a PBFT replica, created by `recover` of the {@link pbft} protocol. It does no I/O and holds

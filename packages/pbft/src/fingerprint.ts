@@ -5,9 +5,9 @@
 import { context, omit, structural, time } from '@dsys/core/fingerprint';
 import type { Digest } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
-import type { PbftMessage } from './message.js';
-import type { PbftState } from './state.js';
-import { replay } from './storage/replay.js';
+import type { PbftMessage } from './message.ts';
+import type { PbftState } from './state.ts';
+import { replay } from './storage/replay.ts';
 
 /** Omits signatures, log positions (`since`) and the configuration hash. */
 const value = structural({

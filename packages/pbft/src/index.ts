@@ -14,10 +14,10 @@ export {
   findEquivocations,
   type Statement,
   verifyEquivocation,
-} from './authentication/evidence.js';
-export { type Sign, type SignedPayload, signaturesIn, signFrame } from './authentication/signing.js';
-export { bundleText, requestText } from './authentication/statement.js';
-export { StateDiverged } from './checkpoints/checkpoints.js';
+} from './authentication/evidence.ts';
+export { type Sign, type SignedPayload, signaturesIn, signFrame } from './authentication/signing.ts';
+export { bundleText, requestText } from './authentication/statement.ts';
+export { StateDiverged } from './checkpoints/checkpoints.ts';
 export {
   type Cluster,
   checkCluster,
@@ -25,9 +25,9 @@ export {
   type PbftCluster,
   type PbftReplica,
   primaryOf,
-} from './cluster.js';
-export { decodeRequest, encodeRequest } from './codec/messages.js';
-export { PbftCore } from './core.js';
+} from './cluster.ts';
+export { decodeRequest, encodeRequest } from './codec/messages.ts';
+export { PbftCore } from './core.ts';
 export type {
   Certificate,
   Checkpoint,
@@ -42,10 +42,10 @@ export type {
   ViewChange,
   Vote,
   Vouch,
-} from './message.js';
-export { UNSIGNED } from './message.js';
-export type { PbftCoreOptions, PbftOptions } from './options.js';
-export { pbft } from './protocol.js';
+} from './message.ts';
+export { UNSIGNED } from './message.ts';
+export type { PbftCoreOptions, PbftOptions } from './options.ts';
+export { pbft } from './protocol.ts';
 export type {
   Approval,
   CheckedChange,
@@ -53,14 +53,14 @@ export type {
   ConfigurationChange,
   ReconfigureResult,
   Transition,
-} from './reconfiguration/types.js';
-export { type DiskState, readDisk } from './storage/disk.js';
-export type { PbftRecord } from './storage/record.js';
-export { OtherCluster, type ReplicaContext } from './storage/recover.js';
-export { NewerDisk } from './storage/replay.js';
-export type { PbftAnswer, PbftEntry, PbftEvent, PbftTypes, WaitingLimit } from './types.js';
+} from './reconfiguration/types.ts';
+export { type DiskState, readDisk } from './storage/disk.ts';
+export type { PbftRecord } from './storage/record.ts';
+export { OtherCluster, type ReplicaContext } from './storage/recover.ts';
+export { NewerDisk } from './storage/replay.ts';
+export type { PbftAnswer, PbftEntry, PbftEvent, PbftTypes, WaitingLimit } from './types.ts';
 
 // Internal exports, which are not a stable API.
 
-export { statementsOf } from './authentication/evidence.js';
-export type { PbftState } from './state.js';
+export { statementsOf } from './authentication/evidence.ts';
+export type { PbftState } from './state.ts';

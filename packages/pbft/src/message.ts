@@ -4,8 +4,8 @@
  * A replica is identified by its index in the cluster. The core holds no keys, so it writes 64 zeros in place of its
  * own signatures, and the authenticator fills them in when a message is sent.
  */
-import { SIGNATURE_BYTES } from './codec/limits.js';
-import type { CheckedChange, Transition } from './reconfiguration/types.js';
+import { SIGNATURE_BYTES } from './codec/limits.ts';
+import type { CheckedChange, Transition } from './reconfiguration/types.ts';
 
 /** A client's operation, signed by the client. */
 export interface Request {

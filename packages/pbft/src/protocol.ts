@@ -1,11 +1,11 @@
 import { resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
-import { checkCluster, type PbftCluster } from './cluster.js';
-import { decodeMessage, encodeMessage } from './codec/messages.js';
-import { encodeRecords } from './codec/records.js';
-import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { type ReplicaContext, recover } from './storage/recover.js';
-import type { PbftTypes } from './types.js';
+import { checkCluster, type PbftCluster } from './cluster.ts';
+import { decodeMessage, encodeMessage } from './codec/messages.ts';
+import { encodeRecords } from './codec/records.ts';
+import { fingerprintMessage, fingerprintRecords } from './fingerprint.ts';
+import { type ReplicaContext, recover } from './storage/recover.ts';
+import type { PbftTypes } from './types.ts';
 
 /**
  * Returns the PBFT protocol for a cluster, without I/O, for `@dsys/sim` or a custom driver. To run a replica, use

@@ -5,16 +5,16 @@
 
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { AuthenticationFields } from './authentication/state.js';
-import type { BundleFields } from './bundles/state.js';
-import type { CheckpointFields } from './checkpoints/state.js';
-import { type Cluster, primaryOf } from './cluster.js';
-import type { Certificate, Checkpoint, NewView, Request, StableCheckpoint, ViewChange, Vote } from './message.js';
-import type { Settings } from './options.js';
-import type { OrderingFields, PendingRequest } from './ordering/state.js';
-import type { ReconfigurationFields } from './reconfiguration/state.js';
-import type { StorageFields } from './storage/state.js';
-import type { ViewChangeFields } from './view-change/state.js';
+import type { AuthenticationFields } from './authentication/state.ts';
+import type { BundleFields } from './bundles/state.ts';
+import type { CheckpointFields } from './checkpoints/state.ts';
+import { type Cluster, primaryOf } from './cluster.ts';
+import type { Certificate, Checkpoint, NewView, Request, StableCheckpoint, ViewChange, Vote } from './message.ts';
+import type { Settings } from './options.ts';
+import type { OrderingFields, PendingRequest } from './ordering/state.ts';
+import type { ReconfigurationFields } from './reconfiguration/state.ts';
+import type { StorageFields } from './storage/state.ts';
+import type { ViewChangeFields } from './view-change/state.ts';
 
 /**
  * A replica's state, in one flat object for speed. Its slots, maps and mutable arrays are modified in

@@ -1,9 +1,9 @@
 import type { Entry, Output } from '@dsys/core';
-import type { EquivocationProof } from './authentication/evidence.js';
-import type { PbftMessage } from './message.js';
-import type { PbftCoreOptions } from './options.js';
-import type { CheckedChange } from './reconfiguration/types.js';
-import type { PbftRecord } from './storage/record.js';
+import type { EquivocationProof } from './authentication/evidence.ts';
+import type { PbftMessage } from './message.ts';
+import type { PbftCoreOptions } from './options.ts';
+import type { CheckedChange } from './reconfiguration/types.ts';
+import type { PbftRecord } from './storage/record.ts';
 
 /** An ordered request, as the state machine receives it. `bytes` is the operation. */
 export interface PbftEntry extends Entry {

@@ -2,8 +2,8 @@
 import { isDecodeError } from '@dsys/codec';
 import { bytesOf, type Envelope, Scenario } from '@dsys/scenario-kit';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { askedAs, isTrue, symbolic } from '../sim/symbolic.js';
-import { approvalText } from '../src/authentication/statement.js';
+import { askedAs, isTrue, symbolic } from '../sim/symbolic.ts';
+import { approvalText } from '../src/authentication/statement.ts';
 import {
   type Cluster,
   type ConfigurationChange,
@@ -18,10 +18,10 @@ import {
   signaturesIn,
   signFrame,
   type Transition,
-} from '../src/index.js';
-import { checkChange, nextCluster } from '../src/reconfiguration/change.js';
-import { reconfigurationRequest } from '../src/reconfiguration/request.js';
-import { clusterOf } from './samples.js';
+} from '../src/index.ts';
+import { checkChange, nextCluster } from '../src/reconfiguration/change.ts';
+import { reconfigurationRequest } from '../src/reconfiguration/request.ts';
+import { clusterOf } from './samples.ts';
 
 /** Replica n1 starts with key 1, n2 with key 2, and so on. */
 export const keyOf = (n: number): string => `${n}`.padStart(64, '0');

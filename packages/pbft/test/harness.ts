@@ -1,6 +1,6 @@
 /** The scenario harness for PBFT. Messages pass through symbolic authenticators, as they would on the network. */
 import { bytesOf, type Envelope, type Filter, Scenario, textOf } from '@dsys/scenario-kit';
-import { askedAs, guardOf } from '../sim/symbolic.js';
+import { askedAs, guardOf } from '../sim/symbolic.ts';
 import {
   checkCluster,
   type PbftCluster,
@@ -10,8 +10,8 @@ import {
   type PbftRecord,
   type PbftTypes,
   pbft,
-} from '../src/index.js';
-import { clusterOf } from './samples.js';
+} from '../src/index.ts';
+import { clusterOf } from './samples.ts';
 
 export class Harness extends Scenario<PbftTypes, PbftCore> {
   readonly cluster: ReturnType<typeof checkCluster>;

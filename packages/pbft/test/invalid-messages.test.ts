@@ -5,9 +5,9 @@
 import { isDecodeError } from '@dsys/codec';
 import { bytesOf, duplicate, type Row, type Table, testInvalidMessages } from '@dsys/scenario-kit';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { guardOf, signBundle, signRequest, symbolic } from '../sim/symbolic.js';
-import { batchDigest, requestDigest } from '../src/authentication/digest.js';
-import { finalCheckpointText } from '../src/authentication/statement.js';
+import { guardOf, signBundle, signRequest, symbolic } from '../sim/symbolic.ts';
+import { batchDigest, requestDigest } from '../src/authentication/digest.ts';
+import { finalCheckpointText } from '../src/authentication/statement.ts';
 import {
   type PbftMessage,
   type PbftTypes,
@@ -15,9 +15,9 @@ import {
   type Signature,
   UNSIGNED,
   type ViewChange,
-} from '../src/index.js';
-import { checkChange } from '../src/reconfiguration/change.js';
-import { Harness } from './harness.js';
+} from '../src/index.ts';
+import { checkChange } from '../src/reconfiguration/change.ts';
+import { Harness } from './harness.ts';
 
 type Rows = Record<string, Row<PbftMessage, Harness>>;
 

@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { serviceMutants } from './mutants-service.js';
+import { serviceMutants } from './mutants-service.ts';
 
 mutationTests(import.meta.url, serviceMutants);

@@ -2,10 +2,10 @@
 import type { Entry, StateMachine } from '@dsys/core';
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
-import { PbftClient, type PbftClientOptions } from '../src/clients/index.js';
-import type { PbftCluster } from '../src/cluster.js';
-import { PbftNode, type PbftNodeOptions, serveClients } from '../src/driver/index.js';
-import { SigningKey } from '../src/keys/index.js';
+import { PbftClient, type PbftClientOptions } from '../src/clients/index.ts';
+import type { PbftCluster } from '../src/cluster.ts';
+import { PbftNode, type PbftNodeOptions, serveClients } from '../src/driver/index.ts';
+import { SigningKey } from '../src/keys/index.ts';
 
 /** Returns the n-th deterministic test key. */
 export const keyOf = (n: number): SigningKey => SigningKey.from(new Uint8Array(32).fill(n));

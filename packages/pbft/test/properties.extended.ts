@@ -1,7 +1,7 @@
 /** The quick protocol conformance tests. `properties.long.ts` runs all of them, with more seeds. */
 import { protocolCases } from '@dsys/core/testing';
 import { expect, test } from 'vitest';
-import { subject } from './properties.js';
+import { subject } from './properties.ts';
 
 const QUICK = /the core never throws|recover builds equal cores|a compacted log recovers|options are plain/;
 

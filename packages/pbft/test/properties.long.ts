@@ -1,6 +1,6 @@
 import { protocolCases } from '@dsys/core/testing';
 import { test } from 'vitest';
-import { subject } from './properties.js';
+import { subject } from './properties.ts';
 
 const seeds = Math.ceil(5 * Math.min(1, Number(process.env['DSYS_SCALE'])));
 

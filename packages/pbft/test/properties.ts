@@ -2,7 +2,7 @@
 import { below, type Random } from '@dsys/core';
 import type { ProtocolUnderTest } from '@dsys/core/testing';
 import { nodeIds } from '@dsys/scenario-kit/conformance';
-import { encodeRequest, type PbftTypes, pbft, UNSIGNED } from '../src/index.js';
+import { encodeRequest, type PbftTypes, pbft, UNSIGNED } from '../src/index.ts';
 
 export const subject: ProtocolUnderTest<PbftTypes> = {
   protocol: pbft({

@@ -12,7 +12,7 @@ import {
   viewChangeText,
   voteText,
   vouchText,
-} from '../src/authentication/statement.js';
+} from '../src/authentication/statement.ts';
 import type {
   Certificate,
   Cluster,
@@ -21,9 +21,9 @@ import type {
   PbftRecord,
   Request,
   StableCheckpoint,
-} from '../src/index.js';
-import { nextCluster } from '../src/reconfiguration/change.js';
-import { reconfigurationRequest } from '../src/reconfiguration/request.js';
+} from '../src/index.ts';
+import { nextCluster } from '../src/reconfiguration/change.ts';
+import { reconfigurationRequest } from '../src/reconfiguration/request.ts';
 
 export const clusterOf = (n: number, more: Partial<PbftCluster> = {}): PbftCluster => ({
   name: 'frozen',

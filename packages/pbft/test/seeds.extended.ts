@@ -1,7 +1,7 @@
 /** A short randomized simulation. For more seeds, use `seeds.long.ts` or `npm run sim -- pbft-liar`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { SETTINGS, SYSTEMS } from './seeds.js';
+import { SETTINGS, SYSTEMS } from './seeds.ts';
 
 const SHORT = { operations: 30, maxUs: 5_000_000, recoveryUs: 500_000 };
 

@@ -1,8 +1,8 @@
 /** Randomized simulation of each system, with coverage assertions. */
 import { runSeeds, testManySeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { twoLiars } from '../sim/byzantine.systems.js';
-import { SETTINGS, SYSTEMS } from './seeds.js';
+import { twoLiars } from '../sim/byzantine.systems.ts';
+import { SETTINGS, SYSTEMS } from './seeds.ts';
 
 /** The scenarios' own runs are short. These also reach high views and long backoffs. */
 const LONG = { ...SETTINGS, operations: 500, maxUs: 8_000_000 };

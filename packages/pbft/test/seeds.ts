@@ -1,14 +1,14 @@
 /** The systems for randomized simulation. */
 
-import { systems } from '../sim/byzantine.systems.js';
-import { MINIMUM_ACTIVITY, RUN } from '../sim/cluster.js';
-import { system as bundles } from '../sim/pbft-bundles.system.js';
-import { system as clientLists } from '../sim/pbft-client-lists.system.js';
-import { system as clientRestarts } from '../sim/pbft-client-restarts.system.js';
-import { system as reconfiguration } from '../sim/pbft-reconfiguration.system.js';
-import { system as slowPrimary } from '../sim/pbft-slow-primary.system.js';
-import { system as plain } from '../sim/system.js';
-import { judge } from '../sim/workload.js';
+import { systems } from '../sim/byzantine.systems.ts';
+import { MINIMUM_ACTIVITY, RUN } from '../sim/cluster.ts';
+import { system as bundles } from '../sim/pbft-bundles.system.ts';
+import { system as clientLists } from '../sim/pbft-client-lists.system.ts';
+import { system as clientRestarts } from '../sim/pbft-client-restarts.system.ts';
+import { system as reconfiguration } from '../sim/pbft-reconfiguration.system.ts';
+import { system as slowPrimary } from '../sim/pbft-slow-primary.system.ts';
+import { system as plain } from '../sim/system.ts';
+import { judge } from '../sim/workload.ts';
 
 const [liar, seven] = [systems['pbft-liar']!.system, systems['pbft-7']!.system];
 

@@ -1,12 +1,12 @@
 /** A rolling upgrade to a mock next release. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { clusterOf, RUN } from '../sim/cluster.js';
-import { system } from '../sim/pbft-upgrades.system.js';
-import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { NewerDisk, pbft, readDisk } from '../src/index.js';
-import { RECORDS } from './samples.js';
-import { SETTINGS } from './seeds.js';
+import { clusterOf, RUN } from '../sim/cluster.ts';
+import { system } from '../sim/pbft-upgrades.system.ts';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import { NewerDisk, pbft, readDisk } from '../src/index.ts';
+import { RECORDS } from './samples.ts';
+import { SETTINGS } from './seeds.ts';
 
 const { older, newer } = mockUpgrade(clusterOf(4));
 const recovery = { id: 'n1', boot: 2, appliedIndex: 0, nextPosition: 2, snapshots: [], damage: null };

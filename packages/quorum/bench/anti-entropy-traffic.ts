@@ -1,6 +1,6 @@
 /** Measures the traffic of anti-entropy between two replicas of a million keys, of which a thousand differ. */
 import { Bench } from '@dsys/bench-kit';
-import { compare } from './anti-entropy.js';
+import { compare } from './anti-entropy.ts';
 
 const bench = new Bench('quorum-anti-entropy', { from: import.meta.url });
 const KEYS = bench.isQuick ? 100_000 : 1_000_000;

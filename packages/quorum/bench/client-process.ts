@@ -16,7 +16,7 @@
  */
 import { connectToValkey, type ValkeyClient } from '@dsys/bench-kit/valkey';
 import { openStore } from '@dsys/quorum/clients';
-import { closedLoop, VALUE } from './closed-loop.js';
+import { closedLoop, VALUE } from './closed-loop.ts';
 
 /**
  * - `quorum store`: the default W of 2, on a prefix with the rule `newest`.

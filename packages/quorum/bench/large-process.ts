@@ -4,7 +4,7 @@ import { QuorumNode } from '@dsys/quorum/driver';
 import { RaftNode } from '@dsys/raft/driver';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
-import { keyOf, VALUE } from './large-data.js';
+import { keyOf, VALUE } from './large-data.ts';
 
 export type System = 'Raft' | 'last-write-wins' | 'siblings';
 

@@ -14,8 +14,8 @@ import { parseArgs } from 'node:util';
 import { Bench } from '@dsys/bench-kit';
 import { startValkey, VALKEY_MISSING, valkeyVersion } from '@dsys/bench-kit/valkey';
 import { freePort } from '@dsys/machine-kit/ports';
-import { keyOf, VALUE } from './large-data.js';
-import type { Order, System, Usage } from './large-process.js';
+import { keyOf, VALUE } from './large-data.ts';
+import type { Order, System, Usage } from './large-process.ts';
 
 const SYSTEMS: readonly System[] = ['last-write-wins', 'siblings', 'Raft'];
 const IDS = ['n1', 'n2', 'n3'];

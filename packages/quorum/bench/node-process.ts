@@ -11,7 +11,7 @@ import { RaftNode } from '@dsys/raft/driver';
 import { openTcp } from '@dsys/transport/tcp';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { closedLoop, VALUE } from './closed-loop.js';
+import { closedLoop, VALUE } from './closed-loop.ts';
 
 /** One measurement: the configuration, the operation, the number of clients and the duration. */
 export interface Load {

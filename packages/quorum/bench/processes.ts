@@ -5,8 +5,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Pace } from './closed-loop.js';
-import type { Addresses } from './node-process.js';
+import type { Pace } from './closed-loop.ts';
+import type { Addresses } from './node-process.ts';
 
 export interface NodesOptions {
   readonly logs: 'in memory' | 'on one disk';

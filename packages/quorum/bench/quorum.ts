@@ -6,10 +6,10 @@
  */
 import { alternate, Bench, median, ratioSpread, spread } from '@dsys/bench-kit';
 import { startValkey, VALKEY_MISSING, valkeyVersion } from '@dsys/bench-kit/valkey';
-import type { ClientLoad, Contender, Wait } from './client-process.js';
-import type { Pace } from './closed-loop.js';
-import type { Load, Setting } from './node-process.js';
-import { type Nodes, runLoad, start, withNodes } from './processes.js';
+import type { ClientLoad, Contender, Wait } from './client-process.ts';
+import type { Pace } from './closed-loop.ts';
+import type { Load, Setting } from './node-process.ts';
+import { type Nodes, runLoad, start, withNodes } from './processes.ts';
 
 const bench = new Bench('quorum', { from: import.meta.url });
 const SETTINGS: readonly Setting[] = ['R = W = 1', 'R = W = 2', 'linearizable', 'Raft'];

@@ -3,10 +3,10 @@
  * of a key shows what happened to every write.
  */
 import type { CoreOf, Input, Output, Protocol, Ref, Rename } from '@dsys/core';
-import type { Placement } from '../src/configuration/cluster.js';
-import type { QuorumCore } from '../src/core.js';
-import type { QuorumInput, QuorumTypes } from '../src/index.js';
-import { NEW } from '../src/rebalancing/ring-transition.js';
+import type { Placement } from '../src/configuration/cluster.ts';
+import type { QuorumCore } from '../src/core.ts';
+import type { QuorumInput, QuorumTypes } from '../src/index.ts';
+import { NEW } from '../src/rebalancing/ring-transition.ts';
 
 /** Requests the next membership in `RINGS`, or cancels a change by requesting the current one. */
 export interface Move {

@@ -2,9 +2,9 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type CoreOf, type Input, type Output, type Protocol, type Rename } from '@dsys/core';
 import type { HistoryEvent, Judgement, System, Workload } from '@dsys/sim';
-import type { QuorumCore } from '../src/core.js';
-import { type QuorumTypes, quorum } from '../src/index.js';
-import { SMALL } from './cluster.js';
+import type { QuorumCore } from '../src/core.ts';
+import { type QuorumTypes, quorum } from '../src/index.ts';
+import { SMALL } from './cluster.ts';
 
 /** A client's request. */
 export interface RegisterOp {

@@ -1,9 +1,9 @@
 /** Keys are deleted repeatedly. No value may reappear, and no write may be lost. `npm run sim -- quorum-deleted` */
 import type { SimulateOptions, System } from '@dsys/sim';
-import type { ChangeTypes } from './changes.js';
-import { type Op, RUN, SPACING, storeSystem } from './cluster.js';
+import type { ChangeTypes } from './changes.ts';
+import { type Op, RUN, SPACING, storeSystem } from './cluster.ts';
 
-export { SHOW as show } from './cluster.js';
+export { SHOW as show } from './cluster.ts';
 
 export const system: System<ChangeTypes, Op> = storeSystem({ name: 'quorum-deleted', deletes: true });
 

@@ -16,9 +16,9 @@ import {
 } from '@dsys/scenario-kit/narrow-links';
 import { type Endpoint, problemAfterRecovery } from '@dsys/scenario-kit/recovery';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
-import type { QuorumStore } from '../src/service/types.js';
-import { peekDurable } from '../src/storage/store.js';
-import { startStore } from './start-store.js';
+import type { QuorumStore } from '../src/service/types.ts';
+import { peekDurable } from '../src/storage/store.ts';
+import { startStore } from './start-store.ts';
 
 type Store = QuorumStore<[name: string, padding: Uint8Array]>;
 type Op = { f: 'read'; key: string } | { f: 'write'; key: string; value: string; bytes: number };

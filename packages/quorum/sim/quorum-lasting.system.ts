@@ -4,7 +4,7 @@
  */
 import { keyValue, linearizable } from '@dsys/check';
 import { lastingFaultsSystem, outcomeOf } from '@dsys/scenario-kit/lasting';
-import { startStore } from './start-store.js';
+import { startStore } from './start-store.ts';
 
 export const { system, options, judge, minimumActivity } = lastingFaultsSystem('quorum-lasting', {
   async startMember({ env, cluster, stop }) {

@@ -1,10 +1,10 @@
 /** Linearizable keys with deletes and tombstone collection. `npm run sim -- quorum-linearizable-deleted` */
 import type { SimulateOptions, System } from '@dsys/sim';
-import type { QuorumTypes } from '../src/index.js';
-import { RUN, SPACING } from './cluster.js';
-import { type RegisterOp, registerSystem } from './linearizable.js';
+import type { QuorumTypes } from '../src/index.ts';
+import { RUN, SPACING } from './cluster.ts';
+import { type RegisterOp, registerSystem } from './linearizable.ts';
 
-export { judge } from './linearizable.js';
+export { judge } from './linearizable.ts';
 
 export const system: System<QuorumTypes, RegisterOp> = registerSystem({
   name: 'quorum-linearizable-deleted',

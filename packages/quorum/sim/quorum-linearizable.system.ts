@@ -1,10 +1,10 @@
 /** Linearizable keys on three nodes. `npm run sim -- quorum-linearizable` */
 import type { System } from '@dsys/sim';
-import type { QuorumTypes } from '../src/index.js';
-import { hurried, type RegisterOp, registerSystem } from './linearizable.js';
+import type { QuorumTypes } from '../src/index.ts';
+import { hurried, type RegisterOp, registerSystem } from './linearizable.ts';
 
-export { RUN as options } from './cluster.js';
-export { judge } from './linearizable.js';
+export { RUN as options } from './cluster.ts';
+export { judge } from './linearizable.ts';
 
 export const system: System<QuorumTypes, RegisterOp> = registerSystem();
 

@@ -4,10 +4,10 @@
  */
 import { below, type ProtocolTypes } from '@dsys/core';
 import type { Monitor, SimulateOptions, System, Workload, World } from '@dsys/sim';
-import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.js';
-import { amountEntry, countIn, encodePut, encodeRemove } from '../src/records/crdt.js';
-import { entriesOf } from '../src/records/record.js';
-import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.js';
+import { type QuorumCluster, type QuorumTypes, quorum } from '../src/index.ts';
+import { amountEntry, countIn, encodePut, encodeRemove } from '../src/records/crdt.ts';
+import { entriesOf } from '../src/records/record.ts';
+import { copiesIn, NODES, RUN, replicasDiffer, SMALL, SPACING } from './cluster.ts';
 
 /** A CRDT operation: increment a counter, or add or remove a set element. */
 export interface Part {

@@ -1,11 +1,11 @@
 /** Linearizable keys, written and deleted while nodes join and leave. `npm run sim -- quorum-moving-linearizable` */
 import type { SimulateOptions, System, Workload } from '@dsys/sim';
-import { quorum } from '../src/index.js';
-import { type ChangeTypes, RINGS, withChanges } from './changes.js';
-import { moveFor, moving, RUN, SMALL, SPACING, somebodyWaits, withMoves } from './cluster.js';
-import { type RegisterOp, withDeletions } from './linearizable.js';
+import { quorum } from '../src/index.ts';
+import { type ChangeTypes, RINGS, withChanges } from './changes.ts';
+import { moveFor, moving, RUN, SMALL, SPACING, somebodyWaits, withMoves } from './cluster.ts';
+import { type RegisterOp, withDeletions } from './linearizable.ts';
 
-export { judge } from './linearizable.js';
+export { judge } from './linearizable.ts';
 
 const ids = [...new Set(RINGS.flat())];
 

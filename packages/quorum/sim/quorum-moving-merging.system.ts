@@ -1,11 +1,11 @@
 /** Counters and sets that change while nodes join and leave. `npm run sim -- quorum-moving-merging` */
 import type { System, Workload } from '@dsys/sim';
-import { quorum } from '../src/index.js';
-import { type ChangeTypes, RINGS, withChanges } from './changes.js';
-import { moveFor, moving, replicasDiffer, SMALL, somebodyWaits, withMoves } from './cluster.js';
-import { miscounted, misplaced, type Part, prefixes, workload } from './quorum-merging.system.js';
+import { quorum } from '../src/index.ts';
+import { type ChangeTypes, RINGS, withChanges } from './changes.ts';
+import { moveFor, moving, replicasDiffer, SMALL, somebodyWaits, withMoves } from './cluster.ts';
+import { miscounted, misplaced, type Part, prefixes, workload } from './quorum-merging.system.ts';
 
-export { options } from './quorum-merging.system.js';
+export { options } from './quorum-merging.system.ts';
 
 const ids = [...new Set(RINGS.flat())];
 const parts = workload as Workload<ChangeTypes, Part>;

@@ -3,10 +3,10 @@ import { nextUint32 } from '@dsys/core';
 import { NodeClosed, NodeFailed, NotInitialized } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import type { OptionDraws } from '@dsys/scenario-kit/options';
-import { QuorumNode } from '../src/driver/index.js';
-import type { QuorumMember } from '../src/index.js';
-import { CHANGE, CHANGE_MEMBERS, GET, LIST, MEMBER, NODE, PUT } from './option-tables.js';
-import { storeScenario } from './options/scenario.js';
+import { QuorumNode } from '../src/driver/index.ts';
+import type { QuorumMember } from '../src/index.ts';
+import { CHANGE, CHANGE_MEMBERS, GET, LIST, MEMBER, NODE, PUT } from './option-tables.ts';
+import { storeScenario } from './options/scenario.ts';
 import {
   type Calls,
   type Draw,
@@ -14,7 +14,7 @@ import {
   JOINING_MEMBER,
   type Member,
   type StartContext,
-} from './options/types.js';
+} from './options/types.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textsOf = (values: Iterable<Uint8Array>): string[] =>

@@ -1,5 +1,5 @@
 /** The service of `openQuorum`, with drawn options and calls. See `options/scenario.ts`. */
-import type { QuorumStore } from '../src/service/types.js';
+import type { QuorumStore } from '../src/service/types.ts';
 import {
   SERVICE,
   STORE_CALL,
@@ -10,8 +10,8 @@ import {
   STORE_REMOVE,
   STORE_UPDATE,
   STORE_WRITE,
-} from './option-tables.js';
-import { storeScenario } from './options/scenario.js';
+} from './option-tables.ts';
+import { storeScenario } from './options/scenario.ts';
 import {
   type Calls,
   type Draw,
@@ -19,8 +19,8 @@ import {
   JOINING_MEMBER,
   type Member,
   type StartContext,
-} from './options/types.js';
-import { startStore } from './start-store.js';
+} from './options/types.ts';
+import { startStore } from './start-store.ts';
 
 const callsOf = (store: QuorumStore<string>, draw: Draw): Calls => ({
   async read(key, rule) {

@@ -1,11 +1,11 @@
 /** Nodes upgrade and roll back in any order during membership changes. `npm run sim -- quorum-upgrades` */
 import { below, seededRandom, split } from '@dsys/core';
 import type { Monitor, System } from '@dsys/sim';
-import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { type ChangeTypes, innerOf, RINGS, withChanges } from './changes.js';
-import { type Op, storeSystem } from './cluster.js';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import { type ChangeTypes, innerOf, RINGS, withChanges } from './changes.ts';
+import { type Op, storeSystem } from './cluster.ts';
 
-export { RUN as options, SHOW as show } from './cluster.js';
+export { RUN as options, SHOW as show } from './cluster.ts';
 
 const releases = mockUpgrade({ cluster: 'sim', nodes: RINGS[0]!.map((id) => ({ id })) });
 const older = withChanges(releases.older);

@@ -1,10 +1,10 @@
 import { nextUint32 } from '@dsys/core';
 import { addressesOf, networkOver } from '@dsys/core/service/internal';
 import type { ServiceEnv } from '@dsys/sim';
-import { Member } from '../src/service/member.js';
-import { settingsOf } from '../src/service/options.js';
-import { storeOf } from '../src/service/store.js';
-import type { QuorumStore } from '../src/service/types.js';
+import { Member } from '../src/service/member.ts';
+import { settingsOf } from '../src/service/options.ts';
+import { storeOf } from '../src/service/store.ts';
+import type { QuorumStore } from '../src/service/types.ts';
 
 /** Starts a member of the store's service in the simulator. */
 export async function startStore<V>(

@@ -31,12 +31,12 @@ import {
   onRepairsReceived,
   onTreeHashes,
   onWant,
-} from './anti-entropy/anti-entropy.js';
-import { isBehindFence, maybeCollect, onCollect, onCollected } from './anti-entropy/tombstone-gc.js';
-import { VERSION } from './codec/limits.js';
-import { fingerprintState } from './fingerprint.js';
-import { readsVersion2, recordPeerVersion, withHeader } from './format-version.js';
-import type { MessageBody, MessageOf, QuorumMessage } from './message.js';
+} from './anti-entropy/anti-entropy.ts';
+import { isBehindFence, maybeCollect, onCollect, onCollected } from './anti-entropy/tombstone-gc.ts';
+import { VERSION } from './codec/limits.ts';
+import { fingerprintState } from './fingerprint.ts';
+import { readsVersion2, recordPeerVersion, withHeader } from './format-version.ts';
+import type { MessageBody, MessageOf, QuorumMessage } from './message.ts';
 import {
   continueScan,
   continueTransfers,
@@ -45,32 +45,32 @@ import {
   onMove,
   onOffer,
   transferDeadline,
-} from './rebalancing/rebalance.js';
-import { acceptsMessage, isReplicaAt, isServing, placeOf, type RingPosition } from './rebalancing/ring-transition.js';
-import type { KeyRecord } from './records/record.js';
-import { get, onFound, onStored, put } from './replication/coordinator.js';
-import { maybeSendHeartbeats, onPeerAlive, sendsHeartbeats } from './replication/failure-detector.js';
-import { noteProgress } from './replication/flow-control.js';
-import { maybeHandOff } from './replication/hinted-handoff.js';
-import { list, onList, onListed, onListingTimeouts } from './replication/listing.js';
-import { hintCountOf } from './replication/record-limits.js';
-import { isReserved, matchesRule, onRead, onStore, onUpdate, usesVersionVectors } from './replication/replica.js';
-import { renewRequestMap } from './replication/requests.js';
-import { onRefused, onRequestTimeouts } from './replication/retries.js';
-import { cloneState, type Outputs, type QuorumState } from './state.js';
-import { onPersisted, onWriteRefused, persistChanges } from './storage/durability.js';
-import { continueReindex } from './storage/store.js';
-import { maybeLeaveAlone, maybeRenewDisk, onMembershipPersisted } from './topology/adoption.js';
-import { isPolling, maybePoll, peersOf, sendProgress } from './topology/barrier.js';
-import { hold, release } from './topology/first-epoch.js';
-import { maybeForgetPeers } from './topology/peers.js';
-import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, sendRings } from './topology/pre-epoch-changes.js';
-import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './topology/pre-epoch-refill.js';
-import { maybePropose } from './topology/proposer.js';
-import { isTopologyMessage, onMismatch, onTopologyMessage } from './topology/receive.js';
-import { divertRequests, submit } from './topology/requests.js';
-import type { HeldRequest } from './topology/state.js';
-import type { QuorumTypes } from './types.js';
+} from './rebalancing/rebalance.ts';
+import { acceptsMessage, isReplicaAt, isServing, placeOf, type RingPosition } from './rebalancing/ring-transition.ts';
+import type { KeyRecord } from './records/record.ts';
+import { get, onFound, onStored, put } from './replication/coordinator.ts';
+import { maybeSendHeartbeats, onPeerAlive, sendsHeartbeats } from './replication/failure-detector.ts';
+import { noteProgress } from './replication/flow-control.ts';
+import { maybeHandOff } from './replication/hinted-handoff.ts';
+import { list, onList, onListed, onListingTimeouts } from './replication/listing.ts';
+import { hintCountOf } from './replication/record-limits.ts';
+import { isReserved, matchesRule, onRead, onStore, onUpdate, usesVersionVectors } from './replication/replica.ts';
+import { renewRequestMap } from './replication/requests.ts';
+import { onRefused, onRequestTimeouts } from './replication/retries.ts';
+import { cloneState, type Outputs, type QuorumState } from './state.ts';
+import { onPersisted, onWriteRefused, persistChanges } from './storage/durability.ts';
+import { continueReindex } from './storage/store.ts';
+import { maybeLeaveAlone, maybeRenewDisk, onMembershipPersisted } from './topology/adoption.ts';
+import { isPolling, maybePoll, peersOf, sendProgress } from './topology/barrier.ts';
+import { hold, release } from './topology/first-epoch.ts';
+import { maybeForgetPeers } from './topology/peers.ts';
+import { dropAgain, isChanging, maybeAdvance, maybeAsk, onRing, sendRings } from './topology/pre-epoch-changes.ts';
+import { advanceRefill, isRefilling, onPeerHashes, onRefillPersisted } from './topology/pre-epoch-refill.ts';
+import { maybePropose } from './topology/proposer.ts';
+import { isTopologyMessage, onMismatch, onTopologyMessage } from './topology/receive.ts';
+import { divertRequests, submit } from './topology/requests.ts';
+import type { HeldRequest } from './topology/state.ts';
+import type { QuorumTypes } from './types.ts';
 
 /** The state machine of one node. The protocol's `recover` creates it. */
 export class QuorumCore implements CoreOf<QuorumTypes> {

@@ -20,13 +20,13 @@ import {
   unordered,
 } from '@dsys/core/fingerprint';
 import type { StoredRecord } from '@dsys/wal';
-import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
-import type { RingPlan } from './configuration/cluster.js';
-import type { QuorumMessage } from './message.js';
-import type { RingPosition } from './rebalancing/ring-transition.js';
-import { renamed } from './records/version-vector.js';
-import type { QuorumState } from './state.js';
-import { type ReplayedState, replay } from './storage/replay.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.ts';
+import type { RingPlan } from './configuration/cluster.ts';
+import type { QuorumMessage } from './message.ts';
+import type { RingPosition } from './rebalancing/ring-transition.ts';
+import { renamed } from './records/version-vector.ts';
+import type { QuorumState } from './state.ts';
+import { type ReplayedState, replay } from './storage/replay.ts';
 
 const members = unordered(labeled({ id: node }));
 

@@ -14,10 +14,10 @@
 
 import { commonVersion } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
-import { TOPOLOGY_VERSION, VERSION } from './codec/limits.js';
-import type { MessageBody, QuorumMessage } from './message.js';
-import { nodesOf, type RingPosition } from './rebalancing/ring-transition.js';
-import type { QuorumState } from './state.js';
+import { TOPOLOGY_VERSION, VERSION } from './codec/limits.ts';
+import type { MessageBody, QuorumMessage } from './message.ts';
+import { nodesOf, type RingPosition } from './rebalancing/ring-transition.ts';
+import type { QuorumState } from './state.ts';
 
 /** The fields that version negotiation adds to the state. */
 export interface FormatVersionFields {

@@ -6,9 +6,9 @@
  * @module
  */
 
-export type { QuorumCluster, QuorumMember, RingPlan } from './configuration/cluster.js';
-export type { QuorumOptions } from './configuration/options.js';
-export type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './configuration/prefix-config.js';
+export type { QuorumCluster, QuorumMember, RingPlan } from './configuration/cluster.ts';
+export type { QuorumOptions } from './configuration/options.ts';
+export type { ConflictPolicy, CrdtType, PrefixConfig, ResolvedPrefixConfig } from './configuration/prefix-config.ts';
 export type {
   Fence,
   GcPhase,
@@ -18,19 +18,19 @@ export type {
   QuorumMessage,
   RefusalReason,
   TreeNodeHash,
-} from './message.js';
-export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.js';
-export { quorum } from './protocol.js';
-export type { RingPosition, RingStep, Rings } from './rebalancing/ring-transition.js';
-export type { KeyRecord, Register, RequestId, Timestamp } from './records/record.js';
-export type { Dot, Sibling, Versions } from './records/version-vector.js';
-export { InvalidBackup, openStoreBackup, type StoreBackup } from './storage/backup.js';
-export type { GcState, QuorumRecord, ReplicaHistory } from './storage/disk-record.js';
-export { type DiskState, readDisk } from './storage/read-disk.js';
-export { ClusterConfigMismatch } from './storage/recover.js';
-export { NewerDisk } from './storage/replay.js';
-export type { FailureReason, LimitReason, QuorumAnswer, QuorumEvent, QuorumInput, QuorumTypes } from './types.js';
+} from './message.ts';
+export { type Latencies, type LatencyPart, type PbsOptions, pbs, type Staleness } from './pbs.ts';
+export { quorum } from './protocol.ts';
+export type { RingPosition, RingStep, Rings } from './rebalancing/ring-transition.ts';
+export type { KeyRecord, Register, RequestId, Timestamp } from './records/record.ts';
+export type { Dot, Sibling, Versions } from './records/version-vector.ts';
+export { InvalidBackup, openStoreBackup, type StoreBackup } from './storage/backup.ts';
+export type { GcState, QuorumRecord, ReplicaHistory } from './storage/disk-record.ts';
+export { type DiskState, readDisk } from './storage/read-disk.ts';
+export { ClusterConfigMismatch } from './storage/recover.ts';
+export { NewerDisk } from './storage/replay.ts';
+export type { FailureReason, LimitReason, QuorumAnswer, QuorumEvent, QuorumInput, QuorumTypes } from './types.ts';
 
 // Internal exports, which are not a stable API.
 
-export type { StoredTopology, TopologyMessage } from './topology/state.js';
+export type { StoredTopology, TopologyMessage } from './topology/state.ts';

@@ -1,10 +1,10 @@
 /** Messages between nodes: quorum requests, anti-entropy, tombstone collection and membership changes. */
 import type { NodeId } from '@dsys/transport';
-import type { RingPlan } from './configuration/cluster.js';
-import type { RingPosition } from './rebalancing/ring-transition.js';
-import type { KeyRecord, RequestId } from './records/record.js';
-import type { Dot } from './records/version-vector.js';
-import type { TopologyMessage } from './topology/state.js';
+import type { RingPlan } from './configuration/cluster.ts';
+import type { RingPosition } from './rebalancing/ring-transition.ts';
+import type { KeyRecord, RequestId } from './records/record.ts';
+import type { Dot } from './records/version-vector.ts';
+import type { TopologyMessage } from './topology/state.ts';
 
 /** A key and the digest of its versions. */
 export interface KeyDigest {

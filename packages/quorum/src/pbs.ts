@@ -11,7 +11,7 @@
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, unit } from '@dsys/core';
-import { checkOptions } from './configuration/option-names.js';
+import { checkOptions } from './configuration/option-names.ts';
 
 /**
  * One component of a mixture distribution of latencies, in milliseconds. `share` is its weight relative to the other

@@ -1,11 +1,11 @@
 import { incrementalRecovery, type Protocol } from '@dsys/core';
-import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
-import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from './configuration/cluster.js';
-import { checkOptions } from './configuration/option-names.js';
-import type { QuorumCore } from './core.js';
-import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { recovering } from './storage/recover.js';
-import type { QuorumTypes } from './types.js';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.ts';
+import { CLUSTER_OPTION_NAMES, checkCluster, type QuorumCluster } from './configuration/cluster.ts';
+import { checkOptions } from './configuration/option-names.ts';
+import type { QuorumCore } from './core.ts';
+import { fingerprintMessage, fingerprintRecords } from './fingerprint.ts';
+import { recovering } from './storage/recover.ts';
+import type { QuorumTypes } from './types.ts';
 
 /**
  * Returns the store's protocol as a deterministic state machine without I/O, for `@dsys/sim`, `@dsys/check` or a custom

@@ -5,19 +5,19 @@
 
 import type { Output, Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { cloneTree, type Tree } from './anti-entropy/merkle-tree.js';
-import type { AntiEntropyFields } from './anti-entropy/state.js';
-import type { Placement } from './configuration/cluster.js';
-import type { Settings } from './configuration/options.js';
-import type { FormatVersionFields } from './format-version.js';
-import type { MessageBody } from './message.js';
-import type { RingPosition } from './rebalancing/ring-transition.js';
-import type { RebalancingFields } from './rebalancing/state.js';
-import type { ReplicationFields, Request } from './replication/state.js';
-import type { RecordTable } from './storage/record-table.js';
-import type { StorageFields } from './storage/state.js';
-import { cloneControl, type TopologyFields } from './topology/state.js';
-import type { QuorumTypes } from './types.js';
+import { cloneTree, type Tree } from './anti-entropy/merkle-tree.ts';
+import type { AntiEntropyFields } from './anti-entropy/state.ts';
+import type { Placement } from './configuration/cluster.ts';
+import type { Settings } from './configuration/options.ts';
+import type { FormatVersionFields } from './format-version.ts';
+import type { MessageBody } from './message.ts';
+import type { RingPosition } from './rebalancing/ring-transition.ts';
+import type { RebalancingFields } from './rebalancing/state.ts';
+import type { ReplicationFields, Request } from './replication/state.ts';
+import type { RecordTable } from './storage/record-table.ts';
+import type { StorageFields } from './storage/state.ts';
+import { cloneControl, type TopologyFields } from './topology/state.ts';
+import type { QuorumTypes } from './types.ts';
 
 /** A node's state, in one flat object for speed. Records and requests are immutable. */
 export interface QuorumState

@@ -1,12 +1,12 @@
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember } from './configuration/cluster.js';
-import type { QuorumOptions } from './configuration/options.js';
-import type { ResolvedPrefixConfig } from './configuration/prefix-config.js';
-import type { QuorumMessage } from './message.js';
-import type { RingStep } from './rebalancing/ring-transition.js';
-import type { Dot } from './records/version-vector.js';
-import type { QuorumRecord } from './storage/disk-record.js';
+import type { QuorumMember } from './configuration/cluster.ts';
+import type { QuorumOptions } from './configuration/options.ts';
+import type { ResolvedPrefixConfig } from './configuration/prefix-config.ts';
+import type { QuorumMessage } from './message.ts';
+import type { RingStep } from './rebalancing/ring-transition.ts';
+import type { Dot } from './records/version-vector.ts';
+import type { QuorumRecord } from './storage/disk-record.ts';
 
 /**
  * The limit that a key has reached.

@@ -1,6 +1,6 @@
 /** The checker of the option scenarios must reject wrong values, and accept their correct twins. */
 import { expect, test } from 'vitest';
-import { problemWith } from '../sim/options/final-values.js';
+import { problemWith } from '../sim/options/final-values.ts';
 
 const added = (value, outcome = 'ok') => ({ value, outcome, removes: [] });
 const removed = (value, outcome = 'ok') => ({ value: null, outcome, removes: [value], hasObserved: true });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { fingerprintState } from '../src/fingerprint.js';
-import { type QuorumCore, quorum } from '../src/index.js';
+import { fingerprintState } from '../src/fingerprint.ts';
+import { type QuorumCore, quorum } from '../src/index.ts';
 
 const recovery = { id: 'n1', boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };
 const { state } = quorum({ cluster: 'shop', nodes: [{ id: 'n1' }] }).recover({}, recovery, [], 0).core as QuorumCore;

@@ -1,10 +1,10 @@
 /** The scenario harness for the quorum store. */
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
-import { FIRST_CODEC } from '../src/codec/versioned-codec.js';
-import { preferenceListOf } from '../src/configuration/cluster.js';
-import { quorum } from '../src/index.js';
-import { quorumOf } from '../src/protocol.js';
-import { NEW, placeOf, REST } from '../src/rebalancing/ring-transition.js';
+import { FIRST_CODEC } from '../src/codec/versioned-codec.ts';
+import { preferenceListOf } from '../src/configuration/cluster.ts';
+import { quorum } from '../src/index.ts';
+import { quorumOf } from '../src/protocol.ts';
+import { NEW, placeOf, REST } from '../src/rebalancing/ring-transition.ts';
 
 export { textOf as decode };
 

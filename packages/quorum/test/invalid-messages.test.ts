@@ -1,8 +1,8 @@
 /** For every message of the quorum store, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, testInvalidMessages } from '@dsys/scenario-kit';
-import { preferenceListOf } from '../src/configuration/cluster.js';
-import { KNOWN, MOVING, stageOf } from '../src/rebalancing/ring-transition.js';
-import { Harness, PreEpochHarness } from './harness.js';
+import { preferenceListOf } from '../src/configuration/cluster.ts';
+import { KNOWN, MOVING, stageOf } from '../src/rebalancing/ring-transition.ts';
+import { Harness, PreEpochHarness } from './harness.ts';
 
 const FOUR = ['n1', 'n2', 'n3', 'n4'];
 const CLUSTER = {

@@ -1,7 +1,7 @@
 import { expectOptionsToWork } from '@dsys/scenario-kit/seeds';
 import { test } from 'vitest';
-import * as node from '../sim/quorum-options.system.js';
-import * as service from '../sim/quorum-service-options.system.js';
+import * as node from '../sim/quorum-options.system.ts';
+import * as service from '../sim/quorum-service-options.system.ts';
 
 test.each([
   ['QuorumNode', node],

@@ -1,6 +1,6 @@
 /** Reproduces the results of Bailis et al., *Probabilistically Bounded Staleness* (VLDB 2012), for N = 3. */
 import { describe, expect, test } from 'vitest';
-import { pbs } from '../src/index.js';
+import { pbs } from '../src/index.ts';
 
 const pareto = (share, min, shape) => ({ share, kind: 'pareto', min, shape });
 const exponential = (share, rate) => ({ share, kind: 'exponential', rate });

@@ -2,7 +2,7 @@
 import { below } from '@dsys/core';
 import { protocolCases } from '@dsys/core/testing';
 import { describe, test } from 'vitest';
-import { quorum } from '../src/index.js';
+import { quorum } from '../src/index.ts';
 
 /** The node IDs that the conformance tests use. */
 const NODES = ['~Ada~', '~Barbara~', '~Edsger~', '~Grace~', '~Leslie~'];

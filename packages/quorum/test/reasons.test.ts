@@ -1,11 +1,11 @@
 /** The `reason` of a result. `storage/quota.test.ts`, `configuration/add-prefix.test.ts` and `first-epoch.test.ts` cover the remaining ones. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { MAX_ENTRIES } from '../src/codec/limits.js';
-import { amountEntry, encodePut } from '../src/records/crdt.js';
-import { THREE } from './topology/fixtures.js';
-import { Nodes } from './topology/nodes.js';
-import { keysOf, Store } from './topology/store.js';
+import { MAX_ENTRIES } from '../src/codec/limits.ts';
+import { amountEntry, encodePut } from '../src/records/crdt.ts';
+import { THREE } from './topology/fixtures.ts';
+import { Nodes } from './topology/nodes.ts';
+import { keysOf, Store } from './topology/store.ts';
 
 const PREFIXES = { 'set/': 'set', 'counter/': 'counter', 'newest/': 'newest' };
 

@@ -2,12 +2,12 @@
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { Simulation, simulate } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { innerOf } from '../sim/changes.js';
-import { RUN } from '../sim/cluster.js';
-import { RELEASES, system as upgrades } from '../sim/quorum-upgrades.system.js';
-import { needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { KNOWN } from '../src/rebalancing/ring-transition.js';
-import { CONTROLS, SYSTEMS } from './seeds.js';
+import { innerOf } from '../sim/changes.ts';
+import { RUN } from '../sim/cluster.ts';
+import { RELEASES, system as upgrades } from '../sim/quorum-upgrades.system.ts';
+import { needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import { KNOWN } from '../src/rebalancing/ring-transition.ts';
+import { CONTROLS, SYSTEMS } from './seeds.ts';
 
 test.each(SYSTEMS)('%s: all guarantees hold under faults', (_name, system, options) => {
   expect(runSeeds(system, { ...options, operations: 300 }, 10, 4).failure).toBeNull();

@@ -1,7 +1,7 @@
 /** One simulation run each of two systems. For more, see `seeds.extended.ts` or run `npm run sim -- quorum`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { SYSTEMS } from './seeds.js';
+import { SYSTEMS } from './seeds.ts';
 
 const FIRST = SYSTEMS.filter(([name]) => name === 'a store with siblings' || name === 'linearizable keys');
 

@@ -1,16 +1,16 @@
 /** The simulated systems and their options. */
-import { RUN } from '../sim/cluster.js';
-import { system as deleted, options as deletedRun } from '../sim/quorum-deleted.system.js';
-import { variants as hurried, judge, system as linearizable } from '../sim/quorum-linearizable.system.js';
-import { system as forgotten, options as forgottenRun } from '../sim/quorum-linearizable-deleted.system.js';
-import { system as merging, options as mergingRun } from '../sim/quorum-merging.system.js';
-import { system as moving, options as movingRun } from '../sim/quorum-moving.system.js';
-import { system as movingDeleted, options as movingDeletedRun } from '../sim/quorum-moving-deleted.system.js';
-import { system as movingRegisters, options as movingRegistersRun } from '../sim/quorum-moving-linearizable.system.js';
-import { system as movingMerging, options as movingMergingRun } from '../sim/quorum-moving-merging.system.js';
-import { system as ranges, options as rangesRun } from '../sim/quorum-ranges.system.js';
-import { system as upgrades } from '../sim/quorum-upgrades.system.js';
-import { variants as newest, system as siblings } from '../sim/system.js';
+import { RUN } from '../sim/cluster.ts';
+import { system as deleted, options as deletedRun } from '../sim/quorum-deleted.system.ts';
+import { variants as hurried, judge, system as linearizable } from '../sim/quorum-linearizable.system.ts';
+import { system as forgotten, options as forgottenRun } from '../sim/quorum-linearizable-deleted.system.ts';
+import { system as merging, options as mergingRun } from '../sim/quorum-merging.system.ts';
+import { system as moving, options as movingRun } from '../sim/quorum-moving.system.ts';
+import { system as movingDeleted, options as movingDeletedRun } from '../sim/quorum-moving-deleted.system.ts';
+import { system as movingRegisters, options as movingRegistersRun } from '../sim/quorum-moving-linearizable.system.ts';
+import { system as movingMerging, options as movingMergingRun } from '../sim/quorum-moving-merging.system.ts';
+import { system as ranges, options as rangesRun } from '../sim/quorum-ranges.system.ts';
+import { system as upgrades } from '../sim/quorum-upgrades.system.ts';
+import { variants as newest, system as siblings } from '../sim/system.ts';
 
 export const SYSTEMS = [
   ['a store with siblings', siblings, RUN],

@@ -1,7 +1,7 @@
 /** Basic behavior of the store, and the requests that it rejects. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { decode, Harness } from './harness.js';
+import { decode, Harness } from './harness.ts';
 
 describe('siblings', () => {
   test('any node coordinates requests for any key', () => {

@@ -1,11 +1,11 @@
 /** Rolling upgrades from the release that has only format version 1. `npm run sim -- quorum-upgrades` covers many more orders. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { RUN } from '../sim/cluster.js';
-import { system } from '../sim/quorum-upgrades.system.js';
-import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import { readDisk } from '../src/index.js';
-import { PreEpochHarness } from './harness.js';
+import { RUN } from '../sim/cluster.ts';
+import { system } from '../sim/quorum-upgrades.system.ts';
+import { mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import { readDisk } from '../src/index.ts';
+import { PreEpochHarness } from './harness.ts';
 
 const { older, newer } = mockUpgrade({ cluster: 'test', nodes: ['n1', 'n2', 'n3'].map((id) => ({ id })) });
 

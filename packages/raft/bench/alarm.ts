@@ -3,8 +3,8 @@
  * `fdatasync`. The services differ only in the alarm, and take turns under 64 closed-loop callers inside the leader.
  */
 import { Bench, type Contender } from '@dsys/bench-kit';
-import type { Addresses, Job, Variant } from './alarm-process.js';
-import { forkMembers, freeAddresses } from './member-processes.js';
+import type { Addresses, Job, Variant } from './alarm-process.ts';
+import { forkMembers, freeAddresses } from './member-processes.ts';
 
 const bench = new Bench('raft-alarm', { from: import.meta.url });
 

@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Progress } from './node-process.js';
+import type { Progress } from './node-process.ts';
 
 /** Throughput and cost during one phase. */
 export interface Stretch {

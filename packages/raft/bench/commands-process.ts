@@ -1,9 +1,9 @@
 /** One variant of `commands.ts`. It answers each message with the processor time per call of one round, in µs. */
 import { pathToFileURL } from 'node:url';
-import { type State, WORKLOADS } from './commands-workloads.js';
+import { type State, WORKLOADS } from './commands-workloads.ts';
 
-type Service = typeof import('../src/entry-points/service.js');
-type Testing = typeof import('../src/entry-points/service-testing.js');
+type Service = typeof import('../src/entry-points/service.ts');
+type Testing = typeof import('../src/entry-points/service-testing.ts');
 
 /** Immer replaces the state, so it lives in a field. */
 interface Root extends State {

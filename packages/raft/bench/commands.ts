@@ -9,7 +9,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import { alternate, median, packageFolders, ratioSpread, type Side } from '@dsys/bench-kit';
-import { WORKLOADS } from './commands-workloads.js';
+import { WORKLOADS } from './commands-workloads.ts';
 
 const text = { type: 'string' } as const;
 const flag = { type: 'boolean' } as const;

@@ -8,10 +8,10 @@ import type { StateMachine } from '@dsys/core';
 import { simulate } from '@dsys/sim';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
-import { RUN, raftSystem } from '../sim/cluster.js';
-import { RaftNode } from '../src/driver/index.js';
-import { counter, fill, leads, ofEntries, ofSnapshot } from './stalls.js';
-import type { Stall } from './watching.js';
+import { RUN, raftSystem } from '../sim/cluster.ts';
+import { RaftNode } from '../src/driver/index.ts';
+import { counter, fill, leads, ofEntries, ofSnapshot } from './stalls.ts';
+import type { Stall } from './watching.ts';
 
 const TIMES = [1, 10, 100];
 const bench = new Bench('raft-growth', { from: import.meta.url });

@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { median } from '@dsys/bench-kit';
-import type { Figures, Job, Load } from './host-delay-process.js';
-import { forkMembers, freeAddresses } from './member-processes.js';
+import type { Figures, Job, Load } from './host-delay-process.ts';
+import { forkMembers, freeAddresses } from './member-processes.ts';
 
 const { values } = parseArgs({ options: { quick: { type: 'boolean' }, help: { type: 'boolean' } } });
 if (values.help) {

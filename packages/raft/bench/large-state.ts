@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '@dsys/bench-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import type { Jobs } from './large-state-process.js';
+import type { Jobs } from './large-state-process.ts';
 
 const { values } = parseArgs({
   options: {

@@ -7,7 +7,7 @@ import { RaftNode } from '@dsys/raft/driver';
 import { openTcp } from '@dsys/transport/tcp';
 import { openMemory } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
-import { load } from './load.js';
+import { load } from './load.ts';
 
 /** The leader's current progress. */
 export interface Progress {

@@ -13,8 +13,8 @@ import { compareServed, etcd, startLinKv } from '@dsys/bench-kit/served';
 import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { catchUp, type Stretch } from './catching-up.js';
-import { load, type Pace } from './load.js';
+import { catchUp, type Stretch } from './catching-up.ts';
+import { load, type Pace } from './load.ts';
 
 const bench = new Bench('raft-node', { peers: [], from: import.meta.url });
 const quick = bench.isQuick;

@@ -6,8 +6,8 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { Bench, type Contender } from '@dsys/bench-kit';
-import { forkMembers, freeAddresses } from './member-processes.js';
-import type { Addresses, Job } from './service-process.js';
+import { forkMembers, freeAddresses } from './member-processes.ts';
+import type { Addresses, Job } from './service-process.ts';
 
 const bench = new Bench('raft-service', { from: import.meta.url });
 

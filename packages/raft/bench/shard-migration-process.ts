@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import type { DefinedSharded } from '@dsys/core/shards';
 import { replicateShard } from '@dsys/raft/shards';
-import { shardedBank, shardedBankWithCurrency } from './shards-services.js';
+import { shardedBank, shardedBankWithCurrency } from './shards-services.ts';
 
 const [id, folder, json] = process.argv.slice(2) as [string, string, string];
 const shards = JSON.parse(json) as Record<string, string>[];

@@ -7,8 +7,8 @@ import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { Bench } from '@dsys/bench-kit';
 import { connectSharded } from '@dsys/raft/shards';
-import { forkMembers, freeAddresses } from './member-processes.js';
-import { shardedBank } from './shards-services.js';
+import { forkMembers, freeAddresses } from './member-processes.ts';
+import { shardedBank } from './shards-services.ts';
 
 const bench = new Bench('raft-shard-migration', { from: import.meta.url });
 const KEYS_PER_SHARD = bench.isQuick ? 1_000 : 100_000;

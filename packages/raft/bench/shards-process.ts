@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { replicate } from '@dsys/raft/service';
 import { replicateShard } from '@dsys/raft/shards';
-import { plainBank, shardedBank } from './shards-services.js';
+import { plainBank, shardedBank } from './shards-services.ts';
 
 const [id, folder, json] = process.argv.slice(2) as [string, string, string];
 const [members, ...shards] = JSON.parse(json) as Record<string, string>[];

@@ -5,8 +5,8 @@
 import { Bench, type Contender, median, quantile, ratioSpread, spread } from '@dsys/bench-kit';
 import { connect } from '@dsys/raft/service';
 import { connectSharded } from '@dsys/raft/shards';
-import { forkMembers, freeAddresses } from './member-processes.js';
-import { plainBank, shardedBank } from './shards-services.js';
+import { forkMembers, freeAddresses } from './member-processes.ts';
+import { plainBank, shardedBank } from './shards-services.ts';
 
 /** Makes the call with a given sequence number. */
 type Call = (n: number) => Promise<unknown>;

@@ -5,8 +5,8 @@
  */
 import { Bench } from '@dsys/bench-kit';
 import { type HistoryEvent, NO_FAULTS, type Profile, simulate } from '@dsys/sim';
-import { RUN, raftSystem } from '../sim/cluster.js';
-import { judge } from '../sim/workload.js';
+import { RUN, raftSystem } from '../sim/cluster.ts';
+import { judge } from '../sim/workload.ts';
 
 const EVENTS = 300_000;
 const bench = new Bench('raft', { peers: [], from: import.meta.url });

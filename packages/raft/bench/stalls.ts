@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import type { StateMachine } from '@dsys/core';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { RaftNode, type RestartOptions } from '../src/driver/index.js';
-import { type Stall, watchLoop } from './watching.js';
+import { RaftNode, type RestartOptions } from '../src/driver/index.ts';
+import { type Stall, watchLoop } from './watching.ts';
 
 const memberOf = (n: number) => ({ id: `n${n}`, address: `10.0.0.${n}:1`, incarnation: 1 });
 const VOTERS = [memberOf(1)];

@@ -5,12 +5,12 @@
 
 import { PersistentArray } from '@dsys/scenario-kit/systems';
 import type { Monitor, System, World } from '@dsys/sim';
-import type { LogEntry, RaftOptions, RaftTypes } from '../src/index.js';
-import { raftSystem } from './cluster.js';
-import { votesAreDurable } from './elections.js';
-import { isSame } from './entries.js';
-import { stateOf } from './variants.js';
-import type { Op } from './workload.js';
+import type { LogEntry, RaftOptions, RaftTypes } from '../src/index.ts';
+import { raftSystem } from './cluster.ts';
+import { votesAreDurable } from './elections.ts';
+import { isSame } from './entries.ts';
+import { stateOf } from './variants.ts';
+import type { Op } from './workload.ts';
 
 const COVERAGE = {
   elected: 'a leader is elected',

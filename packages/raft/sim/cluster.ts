@@ -1,14 +1,14 @@
 /** A Raft cluster as a system for the simulator. */
 import type { Protocol } from '@dsys/core';
 import type { Monitor, Profile, SimulateOptions, System, TraceFormatters, Workload } from '@dsys/sim';
-import type { Configuration, RaftOptions, RaftTypes } from '../src/index.js';
-import { isolatedLeadersStepDown } from './check-quorum.js';
-import { checkConverged } from './convergence.js';
-import { coverage, preVoteCoverage, splitVotes } from './coverage.js';
-import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.js';
-import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './leader-monitors.js';
-import { leaseCoverage, leasesAreKept, leasesBeginWithRounds } from './leases.js';
-import { logsAgree } from './logs.js';
+import type { Configuration, RaftOptions, RaftTypes } from '../src/index.ts';
+import { isolatedLeadersStepDown } from './check-quorum.ts';
+import { checkConverged } from './convergence.ts';
+import { coverage, preVoteCoverage, splitVotes } from './coverage.ts';
+import { oneLeaderATerm, votersKnowWhoVotes, votesAreDurable } from './elections.ts';
+import { matchesRise, ownTermFirst, successorsAreHelped, timersAreSet } from './leader-monitors.ts';
+import { leaseCoverage, leasesAreKept, leasesBeginWithRounds } from './leases.ts';
+import { logsAgree } from './logs.ts';
 import {
   checkMembersConverged,
   INITIAL_MEMBERS,
@@ -19,13 +19,13 @@ import {
   membersWorkload,
   oneChangeAtATime,
   POOL,
-} from './members.js';
-import { busyForAReason } from './refusals.js';
-import { membersAreOfTheLog, outsidersKeepQuiet } from './removed-members.js';
-import { oneResult } from './results.js';
-import { store } from './store.js';
-import { RAFT, stateOf } from './variants.js';
-import { workload as everything, type Op } from './workload.js';
+} from './members.ts';
+import { busyForAReason } from './refusals.ts';
+import { membersAreOfTheLog, outsidersKeepQuiet } from './removed-members.ts';
+import { oneResult } from './results.ts';
+import { store } from './store.ts';
+import { RAFT, stateOf } from './variants.ts';
+import { workload as everything, type Op } from './workload.ts';
 
 /** Options of a simulated cluster. */
 export interface ClusterOptions {

@@ -1,9 +1,9 @@
 import type { SimNode, System, World } from '@dsys/sim';
-import type { RaftState, RaftTypes } from '../src/index.js';
-import { configurationAt } from '../src/membership/membership.js';
-import { isQuorum } from './quorums.js';
-import { stateOf } from './variants.js';
-import type { Op } from './workload.js';
+import type { RaftState, RaftTypes } from '../src/index.ts';
+import { configurationAt } from '../src/membership/membership.ts';
+import { isQuorum } from './quorums.ts';
+import { stateOf } from './variants.ts';
+import type { Op } from './workload.ts';
 
 /** Clients keep sending requests, so followers may lag by this many entries. */
 const MAX_LAG = 32;

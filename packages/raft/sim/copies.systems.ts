@@ -1,7 +1,7 @@
 /** Simulates restores of volume snapshots under `replicate()` on Raft. */
 import { copiesSystems } from '@dsys/scenario-kit/life-cycle';
-import { RaftNode, restoreCluster } from '../src/driver/index.js';
-import { readDisk, recoverFromSurvivor } from '../src/index.js';
+import { RaftNode, restoreCluster } from '../src/driver/index.ts';
+import { readDisk, recoverFromSurvivor } from '../src/index.ts';
 
 const { newestCopy, oneCopy, allCopies } = copiesSystems('raft', RaftNode, {
   inspect(records) {

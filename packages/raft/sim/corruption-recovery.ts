@@ -1,7 +1,7 @@
 /** The invariant and coverage assertions for corruption recovery. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftEvent, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
-import { stateOf } from './variants.js';
+import type { RaftEvent, RaftMessage, RaftState, RaftTypes } from '../src/index.ts';
+import { stateOf } from './variants.ts';
 
 const COVERAGE = {
   damaged: 'a disk loses durable records',

@@ -1,8 +1,8 @@
 /** Coverage assertions: events that some runs must reach, or the simulation proves nothing. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftEvent, RaftTypes } from '../src/index.js';
-import { ofNode, withNode } from './by-node.js';
-import { stateOf } from './variants.js';
+import type { RaftEvent, RaftTypes } from '../src/index.ts';
+import { ofNode, withNode } from './by-node.ts';
+import { stateOf } from './variants.ts';
 
 export const COVERAGE = {
   elected: 'a leader is elected',

@@ -7,8 +7,8 @@
  * keeping the first is enough. None is needed if the sender has already stored the highest term of the search.
  */
 import type { Frame, World } from '@dsys/sim';
-import type { AppendEntries, AppendEntriesResult, RaftMessage, RaftState, RaftTypes } from '../src/index.js';
-import { RAFT, stateOf } from './variants.js';
+import type { AppendEntries, AppendEntriesResult, RaftMessage, RaftState, RaftTypes } from '../src/index.ts';
+import { RAFT, stateOf } from './variants.ts';
 
 export interface LettersOptions {
   /** Whether a node may still crash and lose its volatile state. */

@@ -1,8 +1,8 @@
 /** Monitors of elections and votes. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftRecord, RaftTypes } from '../src/index.js';
-import { diskName, ofNode, withNode } from './by-node.js';
-import { stateOf } from './variants.js';
+import type { RaftRecord, RaftTypes } from '../src/index.ts';
+import { diskName, ofNode, withNode } from './by-node.ts';
+import { stateOf } from './variants.ts';
 
 type Elected = readonly (readonly [term: number, node: string])[];
 

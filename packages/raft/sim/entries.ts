@@ -8,7 +8,7 @@
  */
 
 import type { PersistentArray } from '@dsys/scenario-kit/systems';
-import type { LogEntry, RaftLog } from '../src/index.js';
+import type { LogEntry, RaftLog } from '../src/index.ts';
 
 /** An entry that some node has written. */
 export interface Written {

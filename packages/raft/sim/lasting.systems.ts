@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { lastingFaultsSystem, logNodes, replicatedTexts } from '@dsys/scenario-kit/lasting';
 import type { Judge, SystemModule } from '@dsys/sim';
-import { RaftNode } from '../src/driver/index.js';
+import { RaftNode } from '../src/driver/index.ts';
 
 const judge: Judge = (history) => linearizable(history, keyValue);
 

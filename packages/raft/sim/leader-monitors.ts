@@ -1,9 +1,9 @@
 /** Monitors of a leader's replication progress, first commit and leadership transfers, and of timers. */
 import type { Output } from '@dsys/core';
 import type { Monitor } from '@dsys/sim';
-import type { RaftTypes } from '../src/index.js';
-import { ofNode, withNode } from './by-node.js';
-import { stateOf } from './variants.js';
+import type { RaftTypes } from '../src/index.ts';
+import { ofNode, withNode } from './by-node.ts';
+import { stateOf } from './variants.ts';
 
 interface Belief {
   readonly leader: string;

@@ -2,10 +2,10 @@
 
 import { PersistentArray } from '@dsys/scenario-kit/systems';
 import type { Monitor, Report } from '@dsys/sim';
-import type { Member, RaftRecord, RaftState, RaftTypes } from '../src/index.js';
-import { diskName, ofNode, withNode } from './by-node.js';
-import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenEntries, writtenAt } from './entries.js';
-import { stateOf } from './variants.js';
+import type { Member, RaftRecord, RaftState, RaftTypes } from '../src/index.ts';
+import { diskName, ofNode, withNode } from './by-node.ts';
+import { hasBehind, isSame, type Place, placeBehind, termIn, type WrittenEntries, writtenAt } from './entries.ts';
+import { stateOf } from './variants.ts';
 
 /** A node's state after its last step. */
 interface Seen {

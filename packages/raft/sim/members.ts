@@ -1,11 +1,11 @@
 /** A workload with membership changes and leadership transfers, and its monitors. */
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Monitor, Report, System, Workload, World } from '@dsys/sim';
-import type { Configuration, Member, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
-import { diskName, ofNode, withNode } from './by-node.js';
-import { majorityOf } from './quorums.js';
-import { stateOf } from './variants.js';
-import { judge, type Op, workload } from './workload.js';
+import type { Configuration, Member, RaftEvent, RaftState, RaftTypes } from '../src/index.ts';
+import { diskName, ofNode, withNode } from './by-node.ts';
+import { majorityOf } from './quorums.ts';
+import { stateOf } from './variants.ts';
+import { judge, type Op, workload } from './workload.ts';
 
 /** Targets are lists of ids. */
 export type MembersOp =

@@ -1,11 +1,11 @@
 /** Clusters whose members, disks or releases change. `npm run sim -- NAME` runs one of them. */
 
 import { ms, systemTable } from '@dsys/scenario-kit/systems';
-import { membersSystem, RUN, raftSystem, runOf, SHOW } from './cluster.js';
-import { amongAvailable } from './convergence.js';
-import { recoveryIsSafe } from './corruption-recovery.js';
-import { COVERAGE } from './coverage.js';
-import { votesAreDurable } from './elections.js';
+import { membersSystem, RUN, raftSystem, runOf, SHOW } from './cluster.ts';
+import { amongAvailable } from './convergence.ts';
+import { recoveryIsSafe } from './corruption-recovery.ts';
+import { COVERAGE } from './coverage.ts';
+import { votesAreDurable } from './elections.ts';
 import {
   checkMembersConverged,
   INITIAL_MEMBERS,
@@ -13,9 +13,9 @@ import {
   MEMBER_COVERAGE,
   membersWorkload,
   POOL,
-} from './members.js';
-import { questionsAreTheirOwn } from './requests.js';
-import { ANSWERED_TWICE } from './results.js';
+} from './members.ts';
+import { questionsAreTheirOwn } from './requests.ts';
+import { ANSWERED_TWICE } from './results.ts';
 import {
   noUnreadableMessages,
   noUnreadableResponses,
@@ -23,9 +23,9 @@ import {
   RELEASES,
   RESTARTS,
   withMixedReleases,
-} from './versions.js';
-import { newDisksAreNamed } from './wiped.js';
-import { judge, readers } from './workload.js';
+} from './versions.ts';
+import { newDisksAreNamed } from './wiped.ts';
+import { judge, readers } from './workload.ts';
 
 const FOUR = POOL.slice(0, 4);
 

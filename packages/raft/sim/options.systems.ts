@@ -2,8 +2,8 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { drawnOptionsSystem, logNodes, replicatedTexts } from '@dsys/scenario-kit/lasting';
 import type { Judge } from '@dsys/sim';
-import { RaftNode } from '../src/driver/index.js';
-import { RAFT_NODE, RAFT_SERVICE } from './option-tables.js';
+import { RaftNode } from '../src/driver/index.ts';
+import { RAFT_NODE, RAFT_SERVICE } from './option-tables.ts';
 
 const judge: Judge = (history) => linearizable(history, keyValue);
 

@@ -1,5 +1,5 @@
 /** The quorum rules, restated for the checks. If they called the core's functions, they would share its bugs. */
-import type { Configuration } from '../src/index.js';
+import type { Configuration } from '../src/index.ts';
 
 export const majorityOf = (voterCount: number): number => Math.ceil((voterCount + 1) / 2);
 

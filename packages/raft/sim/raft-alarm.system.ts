@@ -5,8 +5,8 @@
 import { below, pick } from '@dsys/core';
 import { isDiskError } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv, ServiceInvariant, ServiceSystem, SimulateOptions } from '@dsys/sim';
-import { defineService, NotApplied, type Service } from '../src/entry-points/service.js';
-import { replicateIn } from '../src/entry-points/service-testing.js';
+import { defineService, NotApplied, type Service } from '../src/entry-points/service.ts';
+import { replicateIn } from '../src/entry-points/service-testing.ts';
 
 const EPOCH_MS = 1_800_000_000_000;
 const BATCH = 3;

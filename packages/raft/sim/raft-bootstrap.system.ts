@@ -7,7 +7,7 @@ import { below, chance, pick } from '@dsys/core';
 import { defineService, NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { isDiskError } from '@dsys/scenario-kit/life-cycle';
 import type { HistoryEvent, Judgement, ServiceEnv, ServiceInvariant, ServiceSystem, SimulateOptions } from '@dsys/sim';
-import { replicateIn } from '../src/entry-points/service-testing.js';
+import { replicateIn } from '../src/entry-points/service-testing.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const WRONG_LIST = 'a node starts with the wrong member list';

@@ -4,15 +4,15 @@
  */
 import { hintCoverage, leasesEndFirst, ms, withLeaderDownHints } from '@dsys/scenario-kit/systems';
 import type { System } from '@dsys/sim';
-import { leaseFreeTermOf } from '../src/election/leader-down.js';
-import type { RaftTypes } from '../src/index.js';
-import { type RUN, raftSystem, runOf } from './cluster.js';
-import { leaseCoverage } from './leases.js';
-import { stateOf } from './variants.js';
-import type { Op } from './workload.js';
+import { leaseFreeTermOf } from '../src/election/leader-down.ts';
+import type { RaftTypes } from '../src/index.ts';
+import { type RUN, raftSystem, runOf } from './cluster.ts';
+import { leaseCoverage } from './leases.ts';
+import { stateOf } from './variants.ts';
+import type { Op } from './workload.ts';
 
-export { SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 const noStaleLease = leasesEndFirst<RaftTypes>((core) => (stateOf(core).role === 'leader' ? stateOf(core).term : null));
 

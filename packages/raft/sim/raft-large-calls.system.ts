@@ -2,7 +2,7 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { largeCallsSystem, replicatedStore, type StoreService } from '@dsys/scenario-kit/life-cycle';
 import type { Judge } from '@dsys/sim';
-import { RaftNode } from '../src/driver/index.js';
+import { RaftNode } from '../src/driver/index.ts';
 
 export const service: StoreService = replicatedStore(RaftNode);
 export const judge: Judge = (history) => linearizable(history, keyValue);

@@ -1,8 +1,8 @@
 /** Simulates the life cycle of `replicate()` on Raft. */
 import { keyValue, linearizable } from '@dsys/check';
 import { lifeCycleSystem, replicatedService, withAppendOrder } from '@dsys/scenario-kit/life-cycle';
-import { RaftNode, restoreCluster } from '../src/driver/index.js';
-import { openBackup, recoverFromSurvivor } from '../src/index.js';
+import { RaftNode, restoreCluster } from '../src/driver/index.ts';
+import { openBackup, recoverFromSurvivor } from '../src/index.ts';
 
 const application = replicatedService(RaftNode, async (storage, backup, { cluster, member }) => {
   const { records, bytes } = await openBackup(backup);

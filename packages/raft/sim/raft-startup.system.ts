@@ -5,9 +5,9 @@
  */
 import { chance, nextUint32 } from '@dsys/core';
 import type { Profile, ServiceEnv, ServiceInvariant, SimulateOptions } from '@dsys/sim';
-import { system as service } from './raft-bootstrap.system.js';
+import { system as service } from './raft-bootstrap.system.ts';
 
-export { judge } from './raft-bootstrap.system.js';
+export { judge } from './raft-bootstrap.system.ts';
 
 const STALE = 'a starting node receives a frame from a disk that has been emptied';
 const EARLY = 'a disk is emptied before any member is ready';

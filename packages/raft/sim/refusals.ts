@@ -1,6 +1,6 @@
 import type { Monitor } from '@dsys/sim';
-import type { RaftTypes } from '../src/index.js';
-import { stateOf } from './variants.js';
+import type { RaftTypes } from '../src/index.ts';
+import { stateOf } from './variants.ts';
 
 /**
  * A leader with free disk space must accept commands once nothing is uncommitted, or it would be busy forever (R22).

@@ -1,7 +1,7 @@
 /** Monitors of membership: the log determines the configuration, and removed members do not disrupt the cluster. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { Configuration, RaftEvent, RaftState, RaftTypes } from '../src/index.js';
-import { stateOf } from './variants.js';
+import type { Configuration, RaftEvent, RaftState, RaftTypes } from '../src/index.ts';
+import { stateOf } from './variants.ts';
 
 /** The members that were committed at each index, as text. */
 type Committed = Readonly<Record<number, string>>;

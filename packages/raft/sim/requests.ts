@@ -1,8 +1,8 @@
 /** A monitor of followers' ReadIndex requests and the leader's responses (thesis §6.4). */
 import type { Monitor, Report } from '@dsys/sim';
-import type { RaftState, RaftTypes, ReadIndex } from '../src/index.js';
-import { memberOf } from '../src/membership/quorum.js';
-import { stateOf } from './variants.js';
+import type { RaftState, RaftTypes, ReadIndex } from '../src/index.ts';
+import { memberOf } from '../src/membership/quorum.ts';
+import { stateOf } from './variants.ts';
 
 type Stepped = Extract<Parameters<Monitor<RaftTypes>['observe']>[1], { readonly type: 'stepped' }>;
 

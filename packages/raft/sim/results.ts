@@ -1,5 +1,5 @@
 import type { Monitor } from '@dsys/sim';
-import type { RaftTypes } from '../src/index.js';
+import type { RaftTypes } from '../src/index.ts';
 
 /** Only a workload with sessions can meet this coverage assertion. `readers` has none. */
 export const ANSWERED_TWICE = 'a command of a session is answered twice';

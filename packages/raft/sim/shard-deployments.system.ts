@@ -7,16 +7,16 @@
 import { chance, nextUint32 } from '@dsys/core';
 import { REPAIR_CASES, reporter } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv, ServiceOutcome, ServiceSystem } from '@dsys/sim';
-import { CommandFailed, NotApplied, OutcomeUnknown } from '../../core/src/replicated/errors.js';
-import { networkOver } from '../../core/src/service/cluster/network.js';
-import { deadlineIn } from '../../core/src/service/deadline.js';
-import { Coordinator } from '../../core/src/shards/coordinator.js';
-import { CALL_MS, connectionsOf, MemberProcess } from './shard-deployments/member-process.js';
-import { type Instruction, operate, type Script } from './shard-deployments/operator.js';
-import { CALLER, CASES, crashAfter, INVARIANTS, SHARDS, Site, STEPS } from './shard-deployments/site.js';
-import { nextOperation, type Operation, runOperation } from './shards.system.js';
+import { CommandFailed, NotApplied, OutcomeUnknown } from '../../core/src/replicated/errors.ts';
+import { networkOver } from '../../core/src/service/cluster/network.ts';
+import { deadlineIn } from '../../core/src/service/deadline.ts';
+import { Coordinator } from '../../core/src/shards/coordinator.ts';
+import { CALL_MS, connectionsOf, MemberProcess } from './shard-deployments/member-process.ts';
+import { type Instruction, operate, type Script } from './shard-deployments/operator.ts';
+import { CALLER, CASES, crashAfter, INVARIANTS, SHARDS, Site, STEPS } from './shard-deployments/site.ts';
+import { nextOperation, type Operation, runOperation } from './shards.system.ts';
 
-export { judge } from './shards.system.js';
+export { judge } from './shards.system.ts';
 
 const TRANSACTION_MS = 1_000;
 const POLL_MS = 50;

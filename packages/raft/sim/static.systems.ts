@@ -1,9 +1,9 @@
 /** Clusters whose members stay the same. `npm run sim -- NAME` runs one of them. */
 
 import { ms, systemTable } from '@dsys/scenario-kit/systems';
-import { mismatchedBootstrap } from './bootstrap-mismatch.js';
-import { RUN, raftSystem, runOf, SHOW } from './cluster.js';
-import { judge } from './workload.js';
+import { mismatchedBootstrap } from './bootstrap-mismatch.ts';
+import { RUN, raftSystem, runOf, SHOW } from './cluster.ts';
+import { judge } from './workload.ts';
 
 const MISMATCHED = runOf([
   {

@@ -5,7 +5,7 @@
  */
 import type { Entry } from '@dsys/core';
 import type { Machine } from '@dsys/sim';
-import { encodeCommand, type SessionMachine, type SynchronousMachine, sessionMachine } from '../src/index.js';
+import { encodeCommand, type SessionMachine, type SynchronousMachine, sessionMachine } from '../src/index.ts';
 
 /** Keys `0..KEYS − 1`. */
 export const KEYS = 6;

@@ -11,8 +11,8 @@ import { permutations } from '@dsys/check';
 import type { Rename } from '@dsys/core';
 import type { SimNode, World } from '@dsys/sim';
 import type { NodeId } from '@dsys/transport';
-import type { RaftTypes } from '../src/index.js';
-import { stateOf } from './variants.js';
+import type { RaftTypes } from '../src/index.ts';
+import { stateOf } from './variants.ts';
 
 /** Returns a fingerprint that is the same under any renaming of the nodes. */
 export function symmetricFingerprint<Op>(world: World<RaftTypes, Op>): string {

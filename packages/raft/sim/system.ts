@@ -1,12 +1,12 @@
 /** Three nodes. `npm run sim -- raft` */
 import type { System } from '@dsys/sim';
-import type { RaftTypes } from '../src/index.js';
-import { raftSystem } from './cluster.js';
-import { forgetful, hasty } from './variants.js';
-import type { Op } from './workload.js';
+import type { RaftTypes } from '../src/index.ts';
+import { raftSystem } from './cluster.ts';
+import { forgetful, hasty } from './variants.ts';
+import type { Op } from './workload.ts';
 
-export { RUN as options, SHOW as show } from './cluster.js';
-export { judge } from './workload.js';
+export { RUN as options, SHOW as show } from './cluster.ts';
+export { judge } from './workload.ts';
 
 export const system: System<RaftTypes, Op> = raftSystem();
 

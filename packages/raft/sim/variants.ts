@@ -1,9 +1,9 @@
 /** Raft with injected bugs, which simulation and model checking must find. */
 import type { CoreOf, Output, Protocol } from '@dsys/core';
 import { intercept, unwrapCore } from '@dsys/core/testing';
-import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.js';
-import { majority } from '../src/membership/quorum.js';
-import { applyCommitted } from '../src/replication/commit.js';
+import { type RaftCore, type RaftState, type RaftTypes, raft } from '../src/index.ts';
+import { majority } from '../src/membership/quorum.ts';
+import { applyCommitted } from '../src/replication/commit.ts';
 
 /** Raft without an injected bug. */
 export const RAFT: Protocol<RaftTypes> = /* @__PURE__ */ raft({ cluster: 'sim' });

@@ -5,13 +5,13 @@
 import { below, type Input, seededRandom, split } from '@dsys/core';
 import { ms } from '@dsys/scenario-kit/systems';
 import type { Monitor, NodeStart, Profile, Report, SimNode, System } from '@dsys/sim';
-import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.js';
-import type { RaftMessage, RaftOptions, RaftState, RaftTypes, Version } from '../src/index.js';
-import { allMembers } from '../src/membership/quorum.js';
-import { INITIAL_VERSION } from '../src/upgrades/version.js';
-import { ofNode, withNode } from './by-node.js';
-import { amongAvailable } from './convergence.js';
-import { stateOf } from './variants.js';
+import { type MockUpgrade, mockUpgrade, needsNewer } from '../src/entry-points/upgrade-testing.ts';
+import type { RaftMessage, RaftOptions, RaftState, RaftTypes, Version } from '../src/index.ts';
+import { allMembers } from '../src/membership/quorum.ts';
+import { INITIAL_VERSION } from '../src/upgrades/version.ts';
+import { ofNode, withNode } from './by-node.ts';
+import { amongAvailable } from './convergence.ts';
+import { stateOf } from './variants.ts';
 
 /**
  * The older release ignores frames that were in flight to the newer one. The monitor checks that no node *sends* it a

@@ -3,9 +3,9 @@
  * incarnation.
  */
 import type { Monitor } from '@dsys/sim';
-import type { RaftTypes } from '../src/index.js';
-import { memberOf } from '../src/membership/quorum.js';
-import { stateOf } from './variants.js';
+import type { RaftTypes } from '../src/index.ts';
+import { memberOf } from '../src/membership/quorum.ts';
+import { stateOf } from './variants.ts';
 
 const COVERAGE = {
   wiped: 'a disk is lost',

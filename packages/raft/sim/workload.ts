@@ -2,8 +2,8 @@
 import { keyValue, linearizable } from '@dsys/check';
 import { below, type Random } from '@dsys/core';
 import type { HistoryEvent, Judgement, Workload } from '@dsys/sim';
-import { decodeResult, type RaftTypes } from '../src/index.js';
-import { bytesOf, type Command, KEYS, SESSIONS, valueIn } from './store.js';
+import { decodeResult, type RaftTypes } from '../src/index.ts';
+import { bytesOf, type Command, KEYS, SESSIONS, valueIn } from './store.ts';
 
 /** Commands are proposed. A read goes to any node, and reads its state machine once the node returns `readable`. */
 export type Op = Command | { readonly f: 'read'; readonly key: number };

@@ -2,8 +2,8 @@
  * The messages between nodes. Requests use Raft's names (Figures 2 and 13; thesis §9.6 for pre-vote and §6.4 for
  * ReadIndex). Each frame also names its cluster and group, and the codec rejects frames for any other.
  */
-import type { LogEntry } from './replication/entry.js';
-import type { SnapshotPoint } from './snapshots/snapshot-point.js';
+import type { LogEntry } from './replication/entry.ts';
+import type { SnapshotPoint } from './snapshots/snapshot-point.ts';
 
 /** The fields that every message has. */
 interface MessageBase {

@@ -11,9 +11,9 @@
  */
 import { contradictedHistory, type SafetyViolation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { uidInRound } from './membership/cluster-uid.js';
-import type { LogEntry } from './replication/entry.js';
-import type { RaftState } from './state.js';
+import { uidInRound } from './membership/cluster-uid.ts';
+import type { LogEntry } from './replication/entry.ts';
+import type { RaftState } from './state.ts';
 
 /** Returns the error for a violation of Election Safety. */
 export const secondLeader = (s: RaftState, from: NodeId): SafetyViolation =>

@@ -1,8 +1,8 @@
 /** Helpers for messages and events that several modules send. */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { DoubtResult, InDoubt, RaftMessage, ReadIndexResult } from './message.js';
-import type { Outputs, RaftState } from './state.js';
+import type { DoubtResult, InDoubt, RaftMessage, ReadIndexResult } from './message.ts';
+import type { Outputs, RaftState } from './state.ts';
 
 /** Adds a message to the outputs. */
 export function send(out: Outputs, to: NodeId | readonly NodeId[], message: RaftMessage): void {

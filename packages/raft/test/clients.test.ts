@@ -6,7 +6,7 @@ import { bytesOf, text } from '@dsys/machine-kit/diary';
 import type { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Cluster, IDS } from './running.js';
+import { Cluster, IDS } from './running.ts';
 
 const cluster = new Cluster();
 const nodes: RaftNode[] = [];

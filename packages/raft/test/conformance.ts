@@ -1,7 +1,7 @@
 /** Adapts Raft to the conformance tests of `@dsys/core/testing`. */
 import { below } from '@dsys/core';
 import type { ProtocolUnderTest } from '@dsys/core/testing';
-import { type Member, type RaftOptions, type RaftTypes, raft } from '../src/index.js';
+import { type Member, type RaftOptions, type RaftTypes, raft } from '../src/index.ts';
 
 export function subject(options: Partial<RaftOptions> = {}, nodeCount = 3): ProtocolUnderTest<RaftTypes> {
   return {

@@ -2,9 +2,9 @@ import { encodeRecords, type RaftMessage, type RaftRecord } from '@dsys/raft';
 import type { StoredRecord } from '@dsys/wal';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fingerprintMessage, fingerprintRecords } from '../src/fingerprint.js';
-import { messages } from './arbitraries.js';
-import { entry, MESSAGES, RECORDS, SNAPSHOT, THREE } from './samples.js';
+import { fingerprintMessage, fingerprintRecords } from '../src/fingerprint.ts';
+import { messages } from './arbitraries.ts';
+import { entry, MESSAGES, RECORDS, SNAPSHOT, THREE } from './samples.ts';
 
 const stored = (...records: readonly RaftRecord[]): StoredRecord[] =>
   encodeRecords(records).map((bytes, i) => ({ position: i + 1, bytes }));

@@ -1,7 +1,7 @@
 /** The manual harness drives cores step by step. The test controls timeouts, delivery, loss and the disk. */
 import { describe, expect, test } from 'vitest';
-import { RaftCore } from '../src/index.js';
-import { Harness, sentBy, typesOf } from './harness.js';
+import { RaftCore } from '../src/index.ts';
+import { Harness, sentBy, typesOf } from './harness.ts';
 
 describe('an election and a command, message by message', () => {
   const harness = new Harness();

@@ -1,7 +1,7 @@
 /** The scenario harness for Raft. */
 import type { Output, Protocol } from '@dsys/core';
 import { type Envelope as AnyEnvelope, type Filter, Scenario } from '@dsys/scenario-kit';
-import { mockUpgrade } from '../src/entry-points/upgrade-testing.js';
+import { mockUpgrade } from '../src/entry-points/upgrade-testing.ts';
 import {
   decodeRecord,
   type Member,
@@ -11,7 +11,7 @@ import {
   type RaftRecord,
   type RaftTypes,
   raft,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 const GROUP = { cluster: 'test' };
 /** This release. */

@@ -1,8 +1,8 @@
 /** For every Raft message, the variants that its receiver must ignore or reject. */
 import { duplicate, type Row, type Table, testInvalidMessages } from '@dsys/scenario-kit';
-import type { RaftMessage, RaftOptions, RaftTypes } from '../src/index.js';
-import { Harness, members } from './harness.js';
-import { append, vote } from './message-builders.js';
+import type { RaftMessage, RaftOptions, RaftTypes } from '../src/index.ts';
+import { Harness, members } from './harness.ts';
+import { append, vote } from './message-builders.ts';
 
 type Rows = Record<string, Row<RaftMessage, Harness>>;
 

@@ -10,8 +10,8 @@ import type {
   RequestVote,
   SnapshotPoint,
   Vote,
-} from '../src/index.js';
-import { Harness, sentBy } from './harness.js';
+} from '../src/index.ts';
+import { Harness, sentBy } from './harness.ts';
 
 const incarnation = 1;
 

@@ -1,13 +1,13 @@
 import type { Row } from '@dsys/mutation-kit';
-import { capacities, clusters } from './mutants/clusters.js';
-import { damage } from './mutants/damage.js';
-import { elections } from './mutants/elections.js';
-import { logs } from './mutants/logs.js';
-import { members } from './mutants/members.js';
-import { reads } from './mutants/reads.js';
-import { shards } from './mutants/shards.js';
-import { snapshots } from './mutants/snapshots.js';
-import { upgrades } from './mutants/upgrades.js';
+import { capacities, clusters } from './mutants/clusters.ts';
+import { damage } from './mutants/damage.ts';
+import { elections } from './mutants/elections.ts';
+import { logs } from './mutants/logs.ts';
+import { members } from './mutants/members.ts';
+import { reads } from './mutants/reads.ts';
+import { shards } from './mutants/shards.ts';
+import { snapshots } from './mutants/snapshots.ts';
+import { upgrades } from './mutants/upgrades.ts';
 
 /**
  * Mutation tests: bugs that Raft implementations have shipped, injected into this one. A letter after an ID marks a

@@ -1,6 +1,6 @@
 /** The protocol conformance tests with frequent snapshots, a single node and other options. */
 import { testConformance } from '@dsys/scenario-kit/conformance';
-import { subject } from './conformance.js';
+import { subject } from './conformance.ts';
 
 testConformance({
   'three nodes that take snapshots all the time': subject({ snapshotAfterBytes: 100, keepBytes: 50, chunkBytes: 16 }),

@@ -1,6 +1,6 @@
 /** The protocol conformance tests. `properties.extended.ts` runs them with other options. */
 import { testConformance } from '@dsys/scenario-kit/conformance';
-import { changing, subject } from './conformance.js';
+import { changing, subject } from './conformance.ts';
 
 testConformance({
   'three nodes': subject(),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { Harness } from './harness.js';
-import { append, entry, inject, matched, wholeSnapshot } from './message-builders.js';
+import { Harness } from './harness.ts';
+import { append, entry, inject, matched, wholeSnapshot } from './message-builders.ts';
 
 const CONTRADICTED = /The leader n\d lacks entry \d, which n1 has committed/;
 

@@ -1,8 +1,8 @@
 /** Scripted scenarios for the paper's known traps. `golden/` has their transcripts. */
 import { describe, expect, test } from 'vitest';
-import { Harness } from './harness.js';
-import { entry, termsOf } from './message-builders.js';
-import { Transcript } from './transcript.js';
+import { Harness } from './harness.ts';
+import { entry, termsOf } from './message-builders.ts';
+import { Transcript } from './transcript.ts';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>
   expect(transcript.toString()).toMatchFileSnapshot(`golden/${name}.txt`);

@@ -3,8 +3,8 @@
  * step's outputs are indented below its input.
  */
 import type { Input, Output } from '@dsys/core';
-import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftTypes } from '../src/index.js';
-import type { Harness } from './harness.js';
+import type { Configuration, LogEntry, RaftEvent, RaftMessage, RaftRecord, RaftTypes } from '../src/index.ts';
+import type { Harness } from './harness.ts';
 
 export class Transcript {
   private readonly lines: string[] = [];

@@ -1,9 +1,9 @@
 /** A cluster in virtual time, with only the faults that a test injects. */
 import { NO_FAULTS, named, Simulation } from '@dsys/sim';
-import { type ClusterOptions, RUN, raftSystem } from '../sim/cluster.js';
-import { stateOf } from '../sim/variants.js';
-import type { Op } from '../sim/workload.js';
-import type { RaftState, RaftTypes } from '../src/index.js';
+import { type ClusterOptions, RUN, raftSystem } from '../sim/cluster.ts';
+import { stateOf } from '../sim/variants.ts';
+import type { Op } from '../sim/workload.ts';
+import type { RaftState, RaftTypes } from '../src/index.ts';
 
 const FOR_EVER_US = 10_000_000_000;
 

@@ -2,9 +2,9 @@
 import { Bench } from '@dsys/bench-kit';
 import { explore, worldSystem } from '@dsys/check';
 import { NO_FAULTS, type SimulationResult, type System, shrink, simulate, World } from '@dsys/sim';
-import { randomPings as pings, pings as steady } from '../test/pings.js';
-import { BROKEN, OPTIONS } from '../test/systems/all.js';
-import { bare } from './bare.js';
+import { randomPings as pings, pings as steady } from '../test/pings.ts';
+import { BROKEN, OPTIONS } from '../test/systems/all.ts';
+import { bare } from './bare.ts';
 
 const bench = new Bench('sim', { from: import.meta.url });
 const DELIVERIES = 300_000;

@@ -1,7 +1,7 @@
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import { checkTolerated, type Profile, type Tolerated } from './faults/profile.js';
-import { checkProfileNames } from './faults/profile-names.js';
-import type { LivenessOptions } from './liveness/types.js';
+import { checkTolerated, type Profile, type Tolerated } from './faults/profile.ts';
+import { checkProfileNames } from './faults/profile-names.ts';
+import type { LivenessOptions } from './liveness/types.ts';
 
 /** Options of {@link simulate}. Times are in microseconds of virtual time. */
 export interface SimulateOptions {

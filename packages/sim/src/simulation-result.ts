@@ -1,10 +1,10 @@
 import type { Violation } from '@dsys/core';
-import type { HistoryEvent } from './checking/history.js';
-import type { Profile } from './faults/profile.js';
-import type { LivenessPlan } from './liveness/types.js';
-import type { RunOptions } from './runs/run.js';
-import type { SimulateOptions } from './simulate-options.js';
-import type { SimAction } from './world/action.js';
+import type { HistoryEvent } from './checking/history.ts';
+import type { Profile } from './faults/profile.ts';
+import type { LivenessPlan } from './liveness/types.ts';
+import type { RunOptions } from './runs/run.ts';
+import type { SimulateOptions } from './simulate-options.ts';
+import type { SimAction } from './world/action.ts';
 
 /** The result of one seed. */
 export interface SimulationResult {

@@ -1,11 +1,11 @@
 /** Synchronous simulation of protocol cores. */
 import type { ProtocolTypes } from '@dsys/core';
-import { Schedule } from './scheduler/schedule.js';
-import type { SimulateOptions } from './simulate-options.js';
-import type { SimulationResult } from './simulation-result.js';
-import type { System } from './system.js';
-import type { SimNode } from './world/sim-node.js';
-import { World } from './world/world.js';
+import { Schedule } from './scheduler/schedule.ts';
+import type { SimulateOptions } from './simulate-options.ts';
+import type { SimulationResult } from './simulation-result.ts';
+import type { System } from './system.ts';
+import type { SimNode } from './world/sim-node.ts';
+import { World } from './world/world.ts';
 
 /**
  * Simulates a system with one seed. An invariant violation is returned in the result and is not thrown.

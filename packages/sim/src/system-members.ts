@@ -4,8 +4,8 @@
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
-import type { ServiceSystem, ServiceWorkload } from './services/system.js';
-import type { System, Workload } from './system.js';
+import type { ServiceSystem, ServiceWorkload } from './services/system.ts';
+import type { System, Workload } from './system.ts';
 
 /** Either kind of system may have both lists. `refuseMisplacedInvariants` throws if the wrong one has invariants. */
 const SHARED = {

@@ -1,12 +1,12 @@
 import type { Answer, Input, Protocol, ProtocolTypes, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import type { Monitor } from './checking/monitor.js';
-import type { Tamper } from './faults/tamper.js';
-import type { LivenessHooks } from './liveness/types.js';
-import type { WorldGuard } from './world/guard.js';
-import type { Machine } from './world/machine.js';
-import type { World } from './world/world.js';
+import type { Monitor } from './checking/monitor.ts';
+import type { Tamper } from './faults/tamper.ts';
+import type { LivenessHooks } from './liveness/types.ts';
+import type { WorldGuard } from './world/guard.ts';
+import type { Machine } from './world/machine.ts';
+import type { World } from './world/world.ts';
 
 /**
  * Describes how to simulate a protocol: its nodes, client workload and invariants. An unknown member of the system or

@@ -5,7 +5,7 @@ import {
   options as pingOptions,
   show,
   variants,
-} from '../../../examples/advanced/ping-counter/system.js';
+} from '../../../examples/advanced/ping-counter/system.ts';
 import {
   faultKinds,
   hasKind,
@@ -33,12 +33,12 @@ import {
   toTestSource,
   traceOf,
   variantOfRun,
-} from '../src/index.js';
-import { randomPings } from './pings.js';
-import { counterSystem } from './services.js';
-import { OPTIONS } from './systems/all.js';
-import { lock, lockByClock } from './systems/lock.js';
-import { type Plain, type PlainWords, systemOf } from './systems/plain.js';
+} from '../src/index.ts';
+import { randomPings } from './pings.ts';
+import { counterSystem } from './services.ts';
+import { OPTIONS } from './systems/all.ts';
+import { lock, lockByClock } from './systems/lock.ts';
+import { type Plain, type PlainWords, systemOf } from './systems/plain.ts';
 
 const FINE: SimulationResult = {
   ...simulate(randomPings, { seed: 1, operations: 5, profile: NO_FAULTS, maxUs: 2_000_000, recoveryUs: 100_000 }),

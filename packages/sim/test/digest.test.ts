@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Digest, digestOf } from '../src/index.js';
+import { Digest, digestOf } from '../src/index.ts';
 
 const digest = (feed: (digest: Digest) => void): string => {
   const made = new Digest();

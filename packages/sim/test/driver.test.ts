@@ -3,7 +3,7 @@ import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { paxos } from './systems/paxos.js';
+import { paxos } from './systems/paxos.ts';
 
 test('the simulated Paxos also decides on a real driver, with one of three nodes stopped', async () => {
   const network = memoryNetwork();

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { replayService, runOf, shrinkService, simulateService, traceOfService } from '../src/index.js';
-import { BRIEF, errorsOfOverlappingRuns, OWN_ERRORS, ticker } from './run-endings.js';
+import { replayService, runOf, shrinkService, simulateService, traceOfService } from '../src/index.ts';
+import { BRIEF, errorsOfOverlappingRuns, OWN_ERRORS, ticker } from './run-endings.ts';
 
 const EVENTS = ['unhandledRejection', 'uncaughtException'];
 const escaped = vi.fn();

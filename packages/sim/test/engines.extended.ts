@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, testWith } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { OWN_ERRORS } from './run-endings.js';
+import { OWN_ERRORS } from './run-endings.ts';
 
 const isDemanded = process.env['DSYS_DEMAND'] === '1';
 let bundle = '';

@@ -1,6 +1,6 @@
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { EventQueue } from '../src/scheduler/event-queue.js';
+import { EventQueue } from '../src/scheduler/event-queue.ts';
 
 test('items come out in time order, with ties in insertion order', () => {
   const random = seededRandom(3);

@@ -1,12 +1,12 @@
 /** Model checks simulated clusters with `@dsys/check`. */
 import { describe, expect, test } from 'vitest';
-import { replay } from '../src/index.js';
-import { exploreSystem } from './exploring.js';
-import { lock, lockByClock } from './systems/lock.js';
-import { paxosWithoutPromise } from './systems/paxos.js';
-import { primaryBackup, primaryBackupHasty } from './systems/primary-backup.js';
-import { registerWithoutOverlap } from './systems/register.js';
-import { twoPhase, twoPhaseForgetful } from './systems/two-phase.js';
+import { replay } from '../src/index.ts';
+import { exploreSystem } from './exploring.ts';
+import { lock, lockByClock } from './systems/lock.ts';
+import { paxosWithoutPromise } from './systems/paxos.ts';
+import { primaryBackup, primaryBackupHasty } from './systems/primary-backup.ts';
+import { registerWithoutOverlap } from './systems/register.ts';
+import { twoPhase, twoPhaseForgetful } from './systems/two-phase.ts';
 
 describe('exploration', () => {
   test.each([

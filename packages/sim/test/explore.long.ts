@@ -1,8 +1,8 @@
 /** Exhaustively checks the correct versions of the small protocols. Their state spaces are too large for `npm test`. */
 import { expect, test } from 'vitest';
-import { exploreSystem } from './exploring.js';
-import { paxos } from './systems/paxos.js';
-import { register } from './systems/register.js';
+import { exploreSystem } from './exploring.ts';
+import { paxos } from './systems/paxos.ts';
+import { register } from './systems/register.ts';
 
 test.each([
   [paxos.name, paxos, 216_081],

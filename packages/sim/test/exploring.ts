@@ -1,7 +1,7 @@
 /** The small protocols prepared for model checking, each with a budget that is large enough to reach its bug. */
 import { type Exploration, explore, worldSystem } from '@dsys/check';
-import { type Budget, World } from '../src/index.js';
-import type { BROKEN } from './systems/all.js';
+import { type Budget, World } from '../src/index.ts';
+import type { BROKEN } from './systems/all.ts';
 
 type PlainSystem = (typeof BROKEN)[0];
 type PlainWorld = ReturnType<typeof worldOf>;

@@ -1,7 +1,7 @@
 /** Tests individual faults in isolation. Network faults are injected manually. */
 import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { garbled } from '../src/faults/garble.js';
+import { garbled } from '../src/faults/garble.ts';
 import {
   drawProfile,
   NO_FAULTS,
@@ -16,11 +16,11 @@ import {
   shrink,
   simulate,
   type Tamper,
-} from '../src/index.js';
-import { replayActions } from '../src/runs/run.js';
-import { Links } from '../src/scheduler/links.js';
-import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
-import { scriptedSystem } from './scripted.js';
+} from '../src/index.ts';
+import { replayActions } from '../src/runs/run.ts';
+import { Links } from '../src/scheduler/links.ts';
+import { ELECT_N1, pings, play, randomPings, world } from './pings.ts';
+import { scriptedSystem } from './scripted.ts';
 
 const often: Recurring = { everyUs: [50_000, 150_000], forUs: [20_000, 200_000] };
 const BRIEF = { operations: 1_000, maxUs: 3_000_000, recoveryUs: 2_000_000, clients: 4, seed: 5, record: true };

@@ -18,8 +18,8 @@ import {
   type ServiceSystem,
   simulateService,
   simulateServiceSeeds,
-} from '../src/index.js';
-import { createStore } from './plain-store.js';
+} from '../src/index.ts';
+import { createStore } from './plain-store.ts';
 
 /** Runs `client` on node a once node b has started as `server`, and returns its result. */
 async function onNode<T>(

@@ -1,6 +1,6 @@
 /** Steps a simulated cluster of services one action at a time. */
-import { parseAction, type ServiceSystem, ServiceWorld } from '../src/index.js';
-import { guarded } from '../src/services/sandbox.js';
+import { parseAction, type ServiceSystem, ServiceWorld } from '../src/index.ts';
+import { guarded } from '../src/services/sandbox.ts';
 
 export function byHand<S, Op>(system: ServiceSystem<S, Op>) {
   const world = new ServiceWorld(system);

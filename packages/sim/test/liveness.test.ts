@@ -16,11 +16,11 @@ import {
   simulateSeeds,
   simulateService,
   toTestSource,
-} from '../src/index.js';
-import { simMatchers } from '../src/vitest/index.js';
-import { NODES, replicatedWrites } from './replicated-writes.js';
-import { register } from './systems/register.js';
-import { twoPhase } from './systems/two-phase.js';
+} from '../src/index.ts';
+import { simMatchers } from '../src/vitest/index.ts';
+import { NODES, replicatedWrites } from './replicated-writes.ts';
+import { register } from './systems/register.ts';
+import { twoPhase } from './systems/two-phase.ts';
 
 const SECOND = 1_000_000;
 const RUN = { seed: 1, scaleUs: 100_000, maxUs: SECOND, clients: 2, thinkUs: SECOND, clientTimeoutUs: 6 * SECOND };

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { NO_FAULTS, simulate, simulateSeeds } from '../src/index.js';
-import { simMatchers } from '../src/vitest/index.js';
-import { OPTIONS } from './systems/all.js';
-import { lock, lockByClock } from './systems/lock.js';
+import { NO_FAULTS, simulate, simulateSeeds } from '../src/index.ts';
+import { simMatchers } from '../src/vitest/index.ts';
+import { OPTIONS } from './systems/all.ts';
+import { lock, lockByClock } from './systems/lock.ts';
 
 expect.extend(simMatchers);
 

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import manifest from '../package.json' with { type: 'json' };
-import * as sim from '../src/index.js';
-import { forgetfulPings, randomPings } from './pings.js';
-import { QUIET, ScriptedCore, scripted, scriptedSystem } from './scripted.js';
+import * as sim from '../src/index.ts';
+import { forgetfulPings, randomPings } from './pings.ts';
+import { QUIET, ScriptedCore, scripted, scriptedSystem } from './scripted.ts';
 
 const sample = (name: string): string => readFileSync(new URL(`vectors/${name}`, import.meta.url), 'utf8');
 const recorded = (system, options = QUIET) => sim.runOf(system, sim.simulate(system, { ...options, record: true }));

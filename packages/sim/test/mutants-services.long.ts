@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { mutants } from './mutants-services.js';
+import { mutants } from './mutants-services.ts';
 
 mutationTests(import.meta.url, mutants);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { digestOf, Network } from '../src/index.js';
+import { digestOf, Network } from '../src/index.ts';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { named, type ServiceEnv } from '../src/index.js';
-import { byHand } from './harness.js';
-import { doing, scriptedSystem, worldOf } from './scripted.js';
+import { named, type ServiceEnv } from '../src/index.ts';
+import { byHand } from './harness.ts';
+import { doing, scriptedSystem, worldOf } from './scripted.ts';
 
 describe('a world of cores', () => {
   const lists = (...ids: string[]) => ({ type: 'peers', peers: ids.map((id) => ({ id, address: id })) }) as const;

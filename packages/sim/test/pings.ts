@@ -1,7 +1,7 @@
 /** Test helpers for the ping counter example. */
-import { PING_DEFAULTS, type PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
-import { forgetful, hasty, pingSystem } from '../../../examples/advanced/ping-counter/system.js';
-import { parseAction, World, type WorldOptions } from '../src/index.js';
+import { PING_DEFAULTS, type PingWords } from '../../../examples/advanced/ping-counter/protocol.ts';
+import { forgetful, hasty, pingSystem } from '../../../examples/advanced/ping-counter/system.ts';
+import { parseAction, World, type WorldOptions } from '../src/index.ts';
 
 /** A version with fixed timeouts, for scripted tests. */
 const STEADY = { ...PING_DEFAULTS, spreadMs: 0 };

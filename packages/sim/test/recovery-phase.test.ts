@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { parseAction, World } from '../src/index.js';
-import { allHold, seeds } from './seeds.js';
-import { OPTIONS, RIGHT } from './systems/all.js';
-import { comingRight } from './systems/convergence.js';
+import { parseAction, World } from '../src/index.ts';
+import { allHold, seeds } from './seeds.ts';
+import { OPTIONS, RIGHT } from './systems/all.ts';
+import { comingRight } from './systems/convergence.ts';
 
 describe('after the recovery phase', () => {
   test.each(RIGHT.map((system) => [system.name, comingRight(system)] as const))(

@@ -1,7 +1,7 @@
 /** A generated regression test must fail while its bug is present, also after an edit, and pass once the bug is fixed. */
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import * as sim from '../src/index.js';
-import { simMatchers } from '../src/vitest/index.js';
+import * as sim from '../src/index.ts';
+import { simMatchers } from '../src/vitest/index.ts';
 
 const OPTIONS = { profile: sim.NO_FAULTS, clients: 2, operations: 6, scaleUs: 100_000, recoveryUs: 100_000 };
 const SERVICE = { from: './system.js', isService: true };

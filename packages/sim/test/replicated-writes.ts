@@ -1,5 +1,5 @@
 /** A service that copies each write to a majority, with weaknesses that only the liveness mode exposes. */
-import type { ServiceEnv, ServiceSystem } from '../src/index.js';
+import type { ServiceEnv, ServiceSystem } from '../src/index.ts';
 
 export interface Weaknesses {
   /** Sends a write to only as many nodes as it needs, and never tries the others. */

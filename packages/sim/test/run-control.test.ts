@@ -8,7 +8,7 @@ import {
   type ServiceRun,
   type ServiceSystem,
   simulateService,
-} from '../src/index.js';
+} from '../src/index.ts';
 
 interface Shared {
   readonly run: ServiceRun;

@@ -1,5 +1,5 @@
 /** Runs whose services throw when they are stopped. The tests in Node.js and in the browser share them. */
-import { NO_FAULTS, type ServiceEnv, simulateService } from '../src/index.js';
+import { NO_FAULTS, type ServiceEnv, simulateService } from '../src/index.ts';
 
 export const BRIEF = { seed: 1, profile: NO_FAULTS, maxUs: 300_000, recoveryUs: 100_000 };
 

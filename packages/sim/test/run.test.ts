@@ -1,7 +1,7 @@
 import { DecodeError } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
-import { parseRun, type Run, replay } from '../src/index.js';
-import { ELECT_N1, pings, play, world } from './pings.js';
+import { parseRun, type Run, replay } from '../src/index.ts';
+import { ELECT_N1, pings, play, world } from './pings.ts';
 
 const elected = play(world(), 'timeout n1', 'flushed n1');
 const [toN2, toN3] = elected.network.inOrder().map(({ id }) => id);

@@ -1,7 +1,7 @@
 /** Tests frame authentication (`guard`) and undecodable frames. */
 import { describe, expect, test } from 'vitest';
-import { NO_FAULTS, named, replay, runOf, simulate, Tracer, type WorldGuard } from '../src/index.js';
-import { ELECT_N1, pings, play, randomPings, world } from './pings.js';
+import { NO_FAULTS, named, replay, runOf, simulate, Tracer, type WorldGuard } from '../src/index.ts';
+import { ELECT_N1, pings, play, randomPings, world } from './pings.ts';
 
 /** A signature is the last byte of the signer's name. Signatures from nodes that are not in `known` are rejected. */
 const signing =

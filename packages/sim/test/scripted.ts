@@ -1,6 +1,6 @@
 /** A protocol that emits exactly the outputs that a request lists, to test how the simulator handles each output. */
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
-import { NO_FAULTS, named, parseAction, type SimAction, type System, World } from '../src/index.js';
+import { NO_FAULTS, named, parseAction, type SimAction, type System, World } from '../src/index.ts';
 
 export interface ScriptWords {
   options: object;

@@ -1,6 +1,6 @@
 /** Runs seeds, and reports how to reproduce the first failure. */
 import type { ProtocolTypes } from '@dsys/core';
-import { type SimulateOptions, type SimulationResult, type System, simulate } from '../src/index.js';
+import { type SimulateOptions, type SimulationResult, type System, simulate } from '../src/index.ts';
 
 /** Throws at the first violation, with the line that replays it. */
 export function allHold<V extends ProtocolTypes>(

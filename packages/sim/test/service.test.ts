@@ -14,11 +14,11 @@ import {
   ServiceWorld,
   shrinkService,
   simulateService,
-} from '../src/index.js';
-import { guarded } from '../src/services/sandbox.js';
-import { byHand } from './harness.js';
-import { counterSystem } from './services.js';
-import { serviceHashes } from './traces.js';
+} from '../src/index.ts';
+import { guarded } from '../src/services/sandbox.ts';
+import { byHand } from './harness.ts';
+import { counterSystem } from './services.ts';
+import { serviceHashes } from './traces.ts';
 
 const BRIEF = { scaleUs: 100_000, operations: 60, maxUs: 5_000_000, recoveryUs: 500_000 };
 

@@ -1,5 +1,5 @@
 /** A small async service: a counter whose primary responds only after the backup has persisted the count. */
-import type { ServiceEnv, ServiceInvariant, ServiceSystem } from '../src/index.js';
+import type { ServiceEnv, ServiceInvariant, ServiceSystem } from '../src/index.ts';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 const bytes = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));

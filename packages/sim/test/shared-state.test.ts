@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NO_FAULTS, type ServiceEnv, type ServiceRun, type ServiceSystem, simulateService } from '../src/index.js';
+import { NO_FAULTS, type ServiceEnv, type ServiceRun, type ServiceSystem, simulateService } from '../src/index.ts';
 
 type Operation = { f: string; value?: string };
 type Handler = (request: Request) => Promise<Response>;

@@ -8,13 +8,13 @@ import {
   type System,
   shrink,
   simulate,
-} from '../src/index.js';
-import { replayActions } from '../src/runs/run.js';
-import { randomPings } from './pings.js';
-import { OPTIONS } from './systems/all.js';
-import { paxosWithoutPromise } from './systems/paxos.js';
-import { type Plain, type PlainWords, systemOf } from './systems/plain.js';
-import { twoPhaseForgetful } from './systems/two-phase.js';
+} from '../src/index.ts';
+import { replayActions } from '../src/runs/run.ts';
+import { randomPings } from './pings.ts';
+import { OPTIONS } from './systems/all.ts';
+import { paxosWithoutPromise } from './systems/paxos.ts';
+import { type Plain, type PlainWords, systemOf } from './systems/plain.ts';
+import { twoPhaseForgetful } from './systems/two-phase.ts';
 
 function failing(system: typeof paxosWithoutPromise): SimulationResult {
   for (let seed = 1; ; seed++) {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
+import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.ts';
 import {
   drawProfile,
   type Monitor,
@@ -12,11 +12,11 @@ import {
   type SimulateOptions,
   Simulation,
   simulate,
-} from '../src/index.js';
-import { replayActions } from '../src/runs/run.js';
-import { hastyPings, randomPings } from './pings.js';
-import { allHold, seeds } from './seeds.js';
-import { hashes, TRACE_SEEDS } from './traces.js';
+} from '../src/index.ts';
+import { replayActions } from '../src/runs/run.ts';
+import { hastyPings, randomPings } from './pings.ts';
+import { allHold, seeds } from './seeds.ts';
+import { hashes, TRACE_SEEDS } from './traces.ts';
 
 const BRIEF: Omit<SimulateOptions, 'seed'> = { operations: 40, maxUs: 6_000_000, recoveryUs: 2_000_000, clients: 4 };
 

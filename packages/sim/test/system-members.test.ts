@@ -1,7 +1,7 @@
 /** A misspelt hook must not turn its check off. */
 import { expect, test } from 'vitest';
-import { simulate, simulateService } from '../src/index.js';
-import { QUIET, scriptedSystem } from './scripted.js';
+import { simulate, simulateService } from '../src/index.ts';
+import { QUIET, scriptedSystem } from './scripted.ts';
 
 const core = scriptedSystem();
 const service = {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { replay, type SimulationResult, shrink, simulate } from '../src/index.js';
-import { allHold, seeds } from './seeds.js';
-import { BROKEN, OPTIONS, RIGHT } from './systems/all.js';
+import { replay, type SimulationResult, shrink, simulate } from '../src/index.ts';
+import { allHold, seeds } from './seeds.ts';
+import { BROKEN, OPTIONS, RIGHT } from './systems/all.ts';
 
 describe('small protocols', () => {
   test.each(RIGHT.map((system) => [system.name, system] as const))('%s passes and recovers', (_name, system) => {

@@ -1,9 +1,9 @@
 /** Prints how many seeds of each profile find each bug. A profile that finds none should be generated less often. */
 import { describe, expect, test } from 'vitest';
-import { simulate } from '../src/index.js';
-import { forgetfulPings, hastyPings } from './pings.js';
-import { allHold, seeds } from './seeds.js';
-import { BROKEN, OPTIONS, RIGHT } from './systems/all.js';
+import { simulate } from '../src/index.ts';
+import { forgetfulPings, hastyPings } from './pings.ts';
+import { allHold, seeds } from './seeds.ts';
+import { BROKEN, OPTIONS, RIGHT } from './systems/all.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.js';
-import { show } from '../../../examples/advanced/ping-counter/system.js';
+import type { PingWords } from '../../../examples/advanced/ping-counter/protocol.ts';
+import { show } from '../../../examples/advanced/ping-counter/system.ts';
 import {
   parseAction,
   type Run,
@@ -14,8 +14,8 @@ import {
   transcript,
   transcriptOf,
   World,
-} from '../src/index.js';
-import { ELECT_N1, pings, play, randomPings } from './pings.js';
+} from '../src/index.ts';
+import { ELECT_N1, pings, play, randomPings } from './pings.ts';
 
 /** Elects n1, counts one ping, and then performs every kind of external action. */
 function traced(): Tracer<PingWords> {

@@ -1,7 +1,7 @@
 /** The runs whose hashes must agree between two runs of one engine, and between engines. */
-import { simulate, simulateService } from '../src/index.js';
-import { randomPings } from './pings.js';
-import { counterSystem } from './services.js';
+import { simulate, simulateService } from '../src/index.ts';
+import { randomPings } from './pings.ts';
+import { counterSystem } from './services.ts';
 
 export const TRACE_SEEDS = [1, 2, 3, 4];
 

@@ -9,9 +9,9 @@ import {
   simulateService,
   simulateServiceSeeds,
   summaryLines,
-} from '../src/index.js';
-import { simMatchers } from '../src/vitest/index.js';
-import { randomPings } from './pings.js';
+} from '../src/index.ts';
+import { simMatchers } from '../src/vitest/index.ts';
+import { randomPings } from './pings.ts';
 
 const BRIEF: SimulateSeedsOptions = {
   seeds: 2,

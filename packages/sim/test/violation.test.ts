@@ -1,7 +1,7 @@
 /** Built-in invariants keep their released names, and are described in standard terms wherever people read them. */
 import { type HistoryEvent, linearizable, set } from '@dsys/check';
 import { expect, test } from 'vitest';
-import { violationOf } from '../src/batch/seed-report.js';
+import { violationOf } from '../src/batch/seed-report.ts';
 import {
   describeInvariant,
   NO_FAULTS,
@@ -14,8 +14,8 @@ import {
   simulateService,
   summaryLines,
   toTestSource,
-} from '../src/index.js';
-import { randomPings } from './pings.js';
+} from '../src/index.ts';
+import { randomPings } from './pings.ts';
 
 const BRIEF = { seed: 1, operations: 5, maxUs: 2_000_000, recoveryUs: 1_000, profile: NO_FAULTS, record: true };
 

@@ -13,9 +13,9 @@ import {
   simulateSeeds,
   traceOf,
   World,
-} from '../src/index.js';
-import { ELECT_N1, type PingWorld, pings, play, world } from './pings.js';
-import { doing, QUIET, ScriptedCore, type ScriptWords, scripted, scriptedSystem, worldOf } from './scripted.js';
+} from '../src/index.ts';
+import { ELECT_N1, type PingWorld, pings, play, world } from './pings.ts';
+import { doing, QUIET, ScriptedCore, type ScriptWords, scripted, scriptedSystem, worldOf } from './scripted.ts';
 
 const ids = (on: PingWorld): string[] => on.enabled().map(({ id }) => id);
 

@@ -1,5 +1,5 @@
 /** Registers whose responses are easy to misinterpret. Each holds a number that a write increments. */
-import { systemOf } from '../../../examples/testing/two-phase-commit/plain.js';
+import { systemOf } from '../../../examples/testing/two-phase-commit/plain.ts';
 
 const workload = {
   next: (_random, _client, count) => (count % 2 === 0 ? 'write' : 'read'),

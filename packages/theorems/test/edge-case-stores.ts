@@ -1,5 +1,5 @@
 /** Stores that are easy to misclassify. Each replicates one number on three nodes. */
-import { systemOf } from '../../../examples/testing/two-phase-commit/plain.js';
+import { systemOf } from '../../../examples/testing/two-phase-commit/plain.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const othersOf = ({ id }) => NODES.filter((node) => node !== id);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkConsensus, protocolWithout } from '../src/index.js';
+import { checkConsensus, protocolWithout } from '../src/index.ts';
 
 test.each(['agreement', 'validity', 'termination'])(
   'the protocol without %s has the two other properties',

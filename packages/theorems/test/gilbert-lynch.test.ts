@@ -1,12 +1,12 @@
 import { raft as raftOf } from '@dsys/raft';
 import { replay } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { raftSystem } from '../../raft/sim/cluster.js';
-import { primaryBackup, primaryBackupHasty } from '../../sim/test/systems/primary-backup.js';
-import { register } from '../../sim/test/systems/register.js';
-import { gilbertLynch } from '../src/index.js';
-import { cached, circle, hesitant } from './edge-case-registers.js';
-import { refusingRegister } from './majority-register.js';
+import { raftSystem } from '../../raft/sim/cluster.ts';
+import { primaryBackup, primaryBackupHasty } from '../../sim/test/systems/primary-backup.ts';
+import { register } from '../../sim/test/systems/register.ts';
+import { gilbertLynch } from '../src/index.ts';
+import { cached, circle, hesitant } from './edge-case-registers.ts';
+import { refusingRegister } from './majority-register.ts';
 
 const plain = { write: 'write', read: 'read' };
 const numbered = { write: 'write 1.1', read: 'read 2.1' };

@@ -1,7 +1,7 @@
 /** A malformed system or callback must cause an error instead of a verdict. */
 import { paxos } from '@dsys/paxos';
 import { expect, test } from 'vitest';
-import { checkConsensus, checkLasso, coreSystem, lasso, valency } from '../src/index.js';
+import { checkConsensus, checkLasso, coreSystem, lasso, valency } from '../src/index.ts';
 
 const system = (next, initial = [0]) => ({ initial: () => initial, next });
 const step = (action, state) => ({ action, state });

@@ -1,7 +1,7 @@
 import { explore } from '@dsys/check';
 import { expect, test } from 'vitest';
-import { checkLasso, lasso } from '../src/index.js';
-import { canonicalize, duel } from './dueling-proposers.js';
+import { checkLasso, lasso } from '../src/index.ts';
+import { canonicalize, duel } from './dueling-proposers.ts';
 
 const rules = { decided: ({ chosen }) => chosen, canonicalize };
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkLasso, coresOf, lasso } from '../src/index.js';
-import { canonicalize, duel } from './dueling-proposers.js';
-import { corridor, decided } from './livelock.js';
+import { checkLasso, coresOf, lasso } from '../src/index.ts';
+import { canonicalize, duel } from './dueling-proposers.ts';
+import { corridor, decided } from './livelock.ts';
 
 const paxos = duel();
 const rules = { decided: ({ chosen }) => chosen, canonicalize };

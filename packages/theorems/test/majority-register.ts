@@ -2,7 +2,7 @@
  * A register on three nodes. A node that cannot reach a majority within 100 ms rejects the request, and a write without
  * a majority is rolled back.
  */
-import { nothingOlder, systemOf } from '../../../examples/testing/two-phase-commit/plain.js';
+import { nothingOlder, systemOf } from '../../../examples/testing/two-phase-commit/plain.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { multiPaxosStore, quorumStore, raftStore } from '../../../examples/testing/classify/stores.js';
-import { systemOf } from '../../../examples/testing/two-phase-commit/plain.js';
-import { classify, runStoreScenario } from '../src/index.js';
-import { hasty, lagging, losing, storeOf } from './edge-case-stores.js';
+import { multiPaxosStore, quorumStore, raftStore } from '../../../examples/testing/classify/stores.ts';
+import { systemOf } from '../../../examples/testing/two-phase-commit/plain.ts';
+import { classify, runStoreScenario } from '../src/index.ts';
+import { hasty, lagging, losing, storeOf } from './edge-case-stores.ts';
 
 const linearizable = { rule: 'linearizable' };
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkLasso, coreSystem, lasso, valency } from '../src/index.js';
-import { canonicalize, decided, instance, patient } from './paxos-core.js';
+import { checkLasso, coreSystem, lasso, valency } from '../src/index.ts';
+import { canonicalize, decided, instance, patient } from './paxos-core.ts';
 
 test.each([
   [['n1', 'n2'], { configurations: 74, bivalent: 7, critical: 2 }],

@@ -1,7 +1,7 @@
 /** The unmodified `@dsys/paxos` core, with helpers that interpret its states. */
 import { paxos } from '@dsys/paxos';
-import { dropDeadLetters } from '../../paxos/sim/dead-letters.js';
-import { coreSystem, coresOf } from '../src/index.js';
+import { dropDeadLetters } from '../../paxos/sim/dead-letters.ts';
+import { coreSystem, coresOf } from '../src/index.ts';
 
 const options = () => ({ retryMs: { min: 1, max: 1 }, learnIntervalMs: 86_400_000 });
 

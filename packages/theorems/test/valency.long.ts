@@ -1,7 +1,7 @@
 import { explore } from '@dsys/check';
 import { expect, test } from 'vitest';
-import { valency } from '../src/index.js';
-import { chosen, lamportPaxos } from './lamport-paxos.js';
+import { valency } from '../src/index.ts';
+import { chosen, lamportPaxos } from './lamport-paxos.ts';
 
 test("Lamport's Paxos with three ballots has the published valencies", () => {
   const found = valency(lamportPaxos([0, 1, 2]), { decided: chosen });

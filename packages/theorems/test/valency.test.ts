@@ -1,7 +1,7 @@
 import { explore } from '@dsys/check';
 import { expect, test } from 'vitest';
-import { valency } from '../src/index.js';
-import { chosen, lamportPaxos } from './lamport-paxos.js';
+import { valency } from '../src/index.ts';
+import { chosen, lamportPaxos } from './lamport-paxos.ts';
 
 test.each([
   [[0], { configurations: 73, bivalent: 9, decided: 32, critical: 1 }, 32, 8],

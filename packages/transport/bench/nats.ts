@@ -9,7 +9,7 @@ import { Bench } from '@dsys/bench-kit';
 import { NATS_SERVER, NatsServer } from '@dsys/machine-kit/nats';
 import { openNats } from '@dsys/transport/nats';
 import { connect } from '@nats-io/transport-node';
-import { roundTrips } from './round-trips.js';
+import { roundTrips } from './round-trips.ts';
 
 const FRAME_BYTES = 256;
 

@@ -10,7 +10,7 @@ import { connect, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { Bench, median } from '@dsys/bench-kit';
 import { openTcp, type TcpTransport } from '@dsys/transport/tcp';
-import { roundTrips } from './round-trips.js';
+import { roundTrips } from './round-trips.ts';
 
 const FRAME_BYTES = 256;
 const LENGTH_BYTES = 4;

@@ -1,4 +1,4 @@
 /** Runs all transport benchmarks in sequence. */
-await import('./tcp.js');
-await import('./websocket.js');
-await import('./nats.js');
+await import('./tcp.ts');
+await import('./websocket.ts');
+await import('./nats.ts');

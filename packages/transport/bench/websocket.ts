@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { Bench } from '@dsys/bench-kit';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { WebSocket } from 'ws';
-import { roundTrips } from './round-trips.js';
+import { roundTrips } from './round-trips.ts';
 
 const FRAME_BYTES = 256;
 

@@ -6,7 +6,7 @@
  * also run in browsers import it. `driver/certificates/` checks the contents.
  */
 import { isUint8Array, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { redacted } from './secrets.js';
+import { redacted } from './secrets.ts';
 
 /**
  * Validated credentials, in the form that `node:tls` takes.

@@ -8,7 +8,7 @@
  * A caller whose lookup is slow, or waits for its turn, gets the name's previous addresses, unless they are too old for
  * it. The lookup still runs, and replaces them, or discards them if it fails.
  */
-import type { Machine } from './piped/machine.js';
+import type { Machine } from './piped/machine.ts';
 
 /** Time after which a caller gets the previous addresses. */
 const SLOW_LOOKUP_MS = 250;

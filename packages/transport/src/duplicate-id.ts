@@ -10,9 +10,9 @@
  * The older process is admitted again once the newer one has no connection.
  */
 
-import type { Machine } from './piped/machine.js';
-import type { TransportStats } from './stats.js';
-import type { NodeId } from './transport.js';
+import type { Machine } from './piped/machine.ts';
+import type { TransportStats } from './stats.ts';
+import type { NodeId } from './transport.ts';
 
 /** Maximum number of sessions remembered per node ID. */
 const MAX_SESSIONS = 16;

@@ -1,5 +1,5 @@
-import type { WatchedTransport } from './events.js';
-import type { Transport } from './transport.js';
+import type { WatchedTransport } from './events.ts';
+import type { Transport } from './transport.ts';
 
 /** Returns the object that emits a transport's events, if any: the transport itself, or the transport under a channel. */
 export function eventSourceOf(transport: Transport): Pick<WatchedTransport, 'on'> | undefined {

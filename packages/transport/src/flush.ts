@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
-import { checkOptionNames } from './options.js';
-import type { Transport } from './transport.js';
+import { checkOptionNames } from './options.ts';
+import type { Transport } from './transport.ts';
 
 /** Options of `flushAndClose`. */
 export interface FlushOptions {

@@ -1,4 +1,4 @@
-import type { Limits } from './limits.js';
+import type { Limits } from './limits.ts';
 
 /** The array is compacted once this many frames have been removed from its front. */
 const COMPACT_THRESHOLD = 1024;

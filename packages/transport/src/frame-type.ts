@@ -1,5 +1,5 @@
 import { isByteLike } from '@dsys/codec';
-import type { Lane, NodeId, SendResult, Transport } from './transport.js';
+import type { Lane, NodeId, SendResult, Transport } from './transport.ts';
 
 let hasWarned = false;
 

@@ -1,5 +1,5 @@
 import { wrongType } from '@dsys/codec';
-import type { LinkActivityListener, NodeId } from './transport.js';
+import type { LinkActivityListener, NodeId } from './transport.ts';
 
 /** The subscribers of `Transport.onLinkActivity`. */
 export class LinkActivity {

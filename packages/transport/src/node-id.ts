@@ -1,6 +1,6 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { redacted } from './secrets.js';
-import type { NodeId } from './transport.js';
+import { redacted } from './secrets.ts';
+import type { NodeId } from './transport.ts';
 
 /** Maximum length of a node ID, in UTF-8 bytes. */
 export const MAX_ID_BYTES = 255;

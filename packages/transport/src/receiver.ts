@@ -1,5 +1,5 @@
 import { wrongType } from '@dsys/codec';
-import type { NodeId, Transport } from './transport.js';
+import type { NodeId, Transport } from './transport.ts';
 
 /** The callback of `receive`. */
 export type OnFrame = (from: NodeId, frame: Uint8Array) => void;

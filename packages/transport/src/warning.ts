@@ -1,4 +1,4 @@
-import type { NodeId } from './transport.js';
+import type { NodeId } from './transport.ts';
 
 /**
  * A persistent problem that the transport cannot fix and that needs an operator. Later releases may add kinds, but

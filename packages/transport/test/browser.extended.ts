@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type Browser, bundleForBrowser, CHROMIUM, describeWith, openBrowser } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { openWebSocket } from '../src/websocket/index.js';
+import { openWebSocket } from '../src/websocket/index.ts';
 
 const bundle = (name: string): Promise<string> => bundleForBrowser(new URL(`dom/${name}.ts`, import.meta.url));
 

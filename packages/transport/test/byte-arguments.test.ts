@@ -1,7 +1,7 @@
 /** What untyped code passes in place of a `Uint8Array` arrives intact, or is refused. */
 import { runInNewContext } from 'node:vm';
 import { expect, test, vi } from 'vitest';
-import { memoryNetwork, requestReply, streams } from '../src/index.js';
+import { memoryNetwork, requestReply, streams } from '../src/index.ts';
 
 const { signal } = new AbortController();
 const NOT_BYTES = [['text'], [Uint16Array.of(256)], [new ArrayBuffer(2)], [[0.5]], [{ length: 2 }]] as unknown as [
@@ -20,7 +20,7 @@ test('send delivers arrays of bytes as Uint8Arrays', () => {
 
 test('the first refused frame is reported on the console, with the remedy', async () => {
   vi.resetModules();
-  const { sendOtherType } = await import('../src/frame-type.js');
+  const { sendOtherType } = await import('../src/frame-type.ts');
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   for (const text of ['one', 'two']) sendOtherType(memoryNetwork().join('a'), 'b', text);
   expect(warn.mock.calls).toEqual([[expect.stringContaining('TextEncoder')]]);

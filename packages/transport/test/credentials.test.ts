@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkCredentials } from '../src/credentials.js';
-import { PortRequester } from '../src/tcp/port/index.js';
+import { checkCredentials } from '../src/credentials.ts';
+import { PortRequester } from '../src/tcp/port/index.ts';
 
 const PEM = '-----BEGIN CERTIFICATE-----\r\nconfidential\r\n-----END CERTIFICATE-----\r\n';
 const ALL = { cert: PEM, key: PEM, ca: PEM };

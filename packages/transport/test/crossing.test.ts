@@ -2,12 +2,12 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from 'vitest';
-import { openMessagePorts, type PortLike } from '../src/message-port/index.js';
-import { encodeHandshake } from '../src/tcp/hello.js';
-import { openTcp } from '../src/tcp/index.js';
-import { ManualMachine, ManualPipe, manualHub } from './manual-harness.js';
-import { ManualClock, Network, until } from './tcp/network.js';
-import { reasonTold, said } from './tcp/unauthenticated.js';
+import { openMessagePorts, type PortLike } from '../src/message-port/index.ts';
+import { encodeHandshake } from '../src/tcp/hello.ts';
+import { openTcp } from '../src/tcp/index.ts';
+import { ManualMachine, ManualPipe, manualHub } from './manual-harness.ts';
+import { ManualClock, Network, until } from './tcp/network.ts';
+import { reasonTold, said } from './tcp/unauthenticated.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

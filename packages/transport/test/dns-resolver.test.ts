@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DnsResolver } from '../src/dns-resolver.js';
-import { sharedLookup, systemResolver } from '../src/driver/system-dns.js';
-import { ManualMachine } from './manual-harness.js';
+import { DnsResolver } from '../src/dns-resolver.ts';
+import { sharedLookup, systemResolver } from '../src/driver/system-dns.ts';
+import { ManualMachine } from './manual-harness.ts';
 
 /** A name without a record fails after 5 s. */
 function setUp(records: Record<string, { address: string; ms: number } | undefined> = {}) {

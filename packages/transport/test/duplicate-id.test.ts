@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { TransportWarning } from '../src/index.js';
-import { openWebSocket } from '../src/websocket/index.js';
-import { isUp, ManualClock, Network, until } from './tcp/network.js';
+import type { TransportWarning } from '../src/index.ts';
+import { openWebSocket } from '../src/websocket/index.ts';
+import { isUp, ManualClock, Network, until } from './tcp/network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

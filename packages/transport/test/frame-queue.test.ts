@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameQueue } from '../src/index.js';
+import { FrameQueue } from '../src/index.ts';
 
 const frame = (number: number, size: number): Uint8Array => {
   const bytes = new Uint8Array(size);

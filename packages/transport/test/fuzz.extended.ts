@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.js';
+import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.ts';
 
 test('fuzzed inputs are rejected with a DecodeError and bounded allocation', () => {
   for (const { refused, accepted } of attackCodecs({ seed: 1, runs: 3000 })) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.js';
+import { attackCodecs, attackHelpers, attackLinks } from './fuzzing.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

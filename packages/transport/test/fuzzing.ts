@@ -1,11 +1,11 @@
 /** Fuzzes incoming data, both with codec property tests and through the components that process it. */
 import { type ByteReader, DecodeError } from '@dsys/codec';
 import { type CheckOptions, type CodecUnderTest, checkCodec, Random, type Tally } from '@dsys/codec/testing';
-import { memoryNetwork, multiplex, requestReply, streams } from '../src/index.js';
-import { Hub } from '../src/piped/hub.js';
-import type { Link } from '../src/piped/link.js';
-import { PIPE_REASONS } from '../src/piped/reason.js';
-import { Reassembly } from '../src/piped/reassembly.js';
+import { memoryNetwork, multiplex, requestReply, streams } from '../src/index.ts';
+import { Hub } from '../src/piped/hub.ts';
+import type { Link } from '../src/piped/link.ts';
+import { PIPE_REASONS } from '../src/piped/reason.ts';
+import { Reassembly } from '../src/piped/reassembly.ts';
 import {
   decodeMessage,
   encodeBatch,
@@ -16,9 +16,9 @@ import {
   type PipeHello,
   type PipeMessage,
   readFrame,
-} from '../src/piped/wire.js';
-import { type CallMessage, decodeCall, encodeCall, frameWriter } from '../src/rpc/message.js';
-import { decodeStreamMessage, encodeStreamMessage, type StreamMessage } from '../src/streams/message.js';
+} from '../src/piped/wire.ts';
+import { type CallMessage, decodeCall, encodeCall, frameWriter } from '../src/rpc/message.ts';
+import { decodeStreamMessage, encodeStreamMessage, type StreamMessage } from '../src/streams/message.ts';
 
 const MAX_FRAME_BYTES = 300;
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { memoryNetwork, multiplex, type Transport } from '../src/index.js';
-import { isUp, ManualClock, Network, until } from './tcp/network.js';
+import { memoryNetwork, multiplex, type Transport } from '../src/index.ts';
+import { isUp, ManualClock, Network, until } from './tcp/network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

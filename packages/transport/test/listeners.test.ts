@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryNetwork, TransportStats } from '../src/index.js';
+import { memoryNetwork, TransportStats } from '../src/index.ts';
 
 test('a function is called once per subscription, synchronously', () => {
   const stats = new TransportStats();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isLoopbackHost } from '../src/loopback.js';
+import { isLoopbackHost } from '../src/loopback.ts';
 
 test.each(['localhost', '127.0.0.1', '127.255.0.9', '::1'])('%j is a loopback host', (host) => {
   expect(isLoopbackHost(host)).toBe(true);

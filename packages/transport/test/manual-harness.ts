@@ -1,7 +1,7 @@
 /** A fake clock, and pipes between two hubs with manual delivery. */
-import { Hub, type HubOptions } from '../src/piped/hub.js';
-import type { Link, LinkOptions, Pipe } from '../src/piped/link.js';
-import type { Machine } from '../src/piped/machine.js';
+import { Hub, type HubOptions } from '../src/piped/hub.ts';
+import type { Link, LinkOptions, Pipe } from '../src/piped/link.ts';
+import type { Machine } from '../src/piped/machine.ts';
 
 export class ManualMachine implements Machine {
   randomness = 0.5;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { memoryNetwork, multiplex, type Transport, TransportStats } from '../src/index.js';
+import { memoryNetwork, multiplex, type Transport, TransportStats } from '../src/index.ts';
 
 const text = new TextEncoder();
 

@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { mutantsOfNats } from './mutants-nats.js';
+import { mutantsOfNats } from './mutants-nats.ts';
 
 mutationTests(import.meta.url, mutantsOfNats);

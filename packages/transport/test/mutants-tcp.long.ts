@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { mutantsOfTcp } from './mutants-tcp.js';
+import { mutantsOfTcp } from './mutants-tcp.ts';
 
 mutationTests(import.meta.url, mutantsOfTcp);

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import type { TransportWarning } from '../src/index.js';
-import { openNats } from '../src/nats/index.js';
-import { openWebSocket } from '../src/websocket/index.js';
-import { MemoryBroker, type MemoryClient } from './nats/broker.js';
-import { isUp, ManualClock, Network, until } from './tcp/network.js';
+import type { TransportWarning } from '../src/index.ts';
+import { openNats } from '../src/nats/index.ts';
+import { openWebSocket } from '../src/websocket/index.ts';
+import { MemoryBroker, type MemoryClient } from './nats/broker.ts';
+import { isUp, ManualClock, Network, until } from './tcp/network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

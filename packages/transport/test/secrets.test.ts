@@ -1,9 +1,9 @@
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
-import { brokerErrorText } from '../src/nats/broker-error.js';
-import { openNats } from '../src/nats/index.js';
-import { TransportStats } from '../src/stats.js';
-import { openWebSocket } from '../src/websocket/index.js';
+import { brokerErrorText } from '../src/nats/broker-error.ts';
+import { openNats } from '../src/nats/index.ts';
+import { TransportStats } from '../src/stats.ts';
+import { openWebSocket } from '../src/websocket/index.ts';
 
 test.each([
   ['cannot reach nats://app:my secret@broker:4222, or so', 'cannot reach nats://***@broker:4222, or so'],

@@ -1,10 +1,10 @@
 /** WebSockets and NATS on virtual time, over links with a latency and a bandwidth. */
-import type { NatsOptions, NatsTransport } from '../src/nats/index.js';
-import { openNatsOn } from '../src/nats/open.js';
-import type { Machine } from '../src/piped/machine.js';
-import type { WebSocketOptions, WebSocketTransport } from '../src/websocket/index.js';
-import { openWebSocketOn } from '../src/websocket/transport.js';
-import { MemoryBroker } from './nats/broker.js';
+import type { NatsOptions, NatsTransport } from '../src/nats/index.ts';
+import { openNatsOn } from '../src/nats/open.ts';
+import type { Machine } from '../src/piped/machine.ts';
+import type { WebSocketOptions, WebSocketTransport } from '../src/websocket/index.ts';
+import { openWebSocketOn } from '../src/websocket/transport.ts';
+import { MemoryBroker } from './nats/broker.ts';
 
 const STEP_MS = 10;
 

@@ -3,12 +3,12 @@ import { pbkdf2 } from 'node:crypto';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Bench, median, quantile } from '@dsys/bench-kit';
-import { libuvPool } from '../src/file/file-call.js';
-import { ioThreads } from '../src/file/io-scheduler.js';
-import type { FileLog } from '../src/file/log.js';
-import { thisMachine } from '../src/file/machine.js';
-import { filesOn } from '../src/file/node-files.js';
-import { openLogOn } from '../src/file/open.js';
+import { libuvPool } from '../src/file/file-call.ts';
+import { ioThreads } from '../src/file/io-scheduler.ts';
+import type { FileLog } from '../src/file/log.ts';
+import { thisMachine } from '../src/file/machine.ts';
+import { filesOn } from '../src/file/node-files.ts';
+import { openLogOn } from '../src/file/open.ts';
 
 const HASHES = 16;
 const FLUSHES = 100;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Bench } from '@dsys/bench-kit';
 import { openLog } from '@dsys/wal/file';
 import { open as openLmdb } from 'lmdb';
-import { compareIoThreads } from './io-threads.js';
+import { compareIoThreads } from './io-threads.ts';
 
 const RECORD_BYTES = 256;
 const FILE_BYTES = 64 << 20;

@@ -1,5 +1,5 @@
 import { BrandedError, checkBytes, mustBe, wrongType } from '@dsys/codec';
-import type { Position } from './storage.js';
+import type { Position } from './storage.ts';
 
 /**
  * Error codes of {@link WalError}. They are stable.

@@ -6,7 +6,7 @@
  * @module
  */
 
-export { type Damage, DamagedLog, type RecordTooLarge, WalError, type WalErrorCode } from './errors.js';
+export { type Damage, DamagedLog, type RecordTooLarge, WalError, type WalErrorCode } from './errors.ts';
 export {
   bytesOnDisk,
   DATA,
@@ -18,7 +18,7 @@ export {
   RecordReader,
   writeData,
   writeMark,
-} from './format/record.js';
+} from './format/record.ts';
 export {
   BLOCK_BYTES,
   decodeSegmentHeader,
@@ -29,8 +29,8 @@ export {
   type Seed,
   type SegmentHeader,
   segmentSeed,
-} from './format/segment.js';
-export { SNAPSHOT_BLOCK_BYTES, SnapshotDigest } from './format/snapshot-blocks.js';
+} from './format/segment.ts';
+export { SNAPSHOT_BLOCK_BYTES, SnapshotDigest } from './format/snapshot-blocks.ts';
 export {
   type Fault,
   type LogSource,
@@ -39,12 +39,12 @@ export {
   type WalkEnd,
   type WalkEvent,
   walkLog,
-} from './format/walk.js';
-export { type CrashOptions, MemoryDisk, type MemoryDiskOptions } from './memory/disk.js';
-export { MemorySnapshots } from './memory/snapshots.js';
-export { MemoryStorage, type MemoryStorageOptions, openMemory } from './memory/storage.js';
-export type { SideFile } from './side-file.js';
-export type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from './snapshot.js';
+} from './format/walk.ts';
+export { type CrashOptions, MemoryDisk, type MemoryDiskOptions } from './memory/disk.ts';
+export { MemorySnapshots } from './memory/snapshots.ts';
+export { MemoryStorage, type MemoryStorageOptions, openMemory } from './memory/storage.ts';
+export type { SideFile } from './side-file.ts';
+export type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from './snapshot.ts';
 export type {
   Appended,
   AppendOptions,
@@ -54,4 +54,4 @@ export type {
   StorageStatus,
   StoredRecord,
   TornTail,
-} from './storage.js';
+} from './storage.ts';

@@ -1,10 +1,10 @@
 /** Interactions between features: a full disk and compaction, corruption and restart, closing and pending writes. */
 import { expect, test } from 'vitest';
-import type { DiskFile } from '../src/file/filesystem.js';
-import type { FileLog } from '../src/file/log.js';
-import { openLogOn } from '../src/file/open.js';
-import { CrashFiles, systemError, TestMachine } from './crash-files.js';
-import { hex, open, record, reopen, turn } from './crashing.js';
+import type { DiskFile } from '../src/file/filesystem.ts';
+import type { FileLog } from '../src/file/log.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
+import { hex, open, record, reopen, turn } from './crashing.ts';
 
 const essential = { essential: true };
 const settle = async (): Promise<void> => {

@@ -1,8 +1,8 @@
 /** Tests the conformance suite with storages that each violate one guarantee. */
 import { expect, test } from 'vitest';
-import type { SnapshotStore, SnapshotWriter, Storage, StorageStatus, StoredRecord } from '../src/index.js';
-import { type StorageHarness, storageCases } from '../src/testing/index.js';
-import { memoryHarness } from './harnesses.js';
+import type { SnapshotStore, SnapshotWriter, Storage, StorageStatus, StoredRecord } from '../src/index.ts';
+import { type StorageHarness, storageCases } from '../src/testing/index.ts';
+import { memoryHarness } from './harnesses.ts';
 
 type Break = (storage: Storage, harness: StorageHarness) => Partial<Storage>;
 

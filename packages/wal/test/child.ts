@@ -5,7 +5,7 @@
  */
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { openLog } from '../src/file/index.js';
+import { openLog } from '../src/file/index.ts';
 
 const [folder = '', segmentBytes = '65536', mode = 'load'] = process.argv.slice(2);
 const printLine = (line: string): void => void writeSync(1, `${line}\n`);

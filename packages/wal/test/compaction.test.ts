@@ -1,7 +1,7 @@
 /** Power failures during multi-step operations: compaction, creation and recovery. */
 import { expect, test } from 'vitest';
-import { CrashFiles, PowerCut } from './crash-files.js';
-import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.js';
+import { CrashFiles, PowerCut } from './crash-files.ts';
+import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
 
 test('a crash at any step of a compaction leaves the old records, the carried ones, or both', async () => {
   let reached = 0;

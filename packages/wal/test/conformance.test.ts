@@ -1,6 +1,6 @@
 import { describe, test } from 'vitest';
-import { storageCases } from '../src/testing/index.js';
-import { fileHarness, memoryHarness } from './harnesses.js';
+import { storageCases } from '../src/testing/index.ts';
+import { fileHarness, memoryHarness } from './harnesses.ts';
 
 describe('in-memory storage', async () => {
   for (const { name, run } of storageCases(memoryHarness, await memoryHarness())) test(name, run);

@@ -3,8 +3,8 @@
  * preallocated.
  */
 import { expect, test } from 'vitest';
-import { CrashFiles, TestMachine } from './crash-files.js';
-import { hex, open, record, reopen, SEGMENT, subsets, turn } from './crashing.js';
+import { CrashFiles, TestMachine } from './crash-files.ts';
+import { hex, open, record, reopen, SEGMENT, subsets, turn } from './crashing.ts';
 
 test('after a flush runs out of space, rejected records never appear and acknowledged ones remain', {
   tags: 'extended',

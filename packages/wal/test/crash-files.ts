@@ -2,8 +2,8 @@
  * An in-memory file system that loses unsynced data. The caller of `crash` decides which unsynced sectors and directory
  * changes survive.
  */
-import type { DiskFile, FileSystem } from '../src/file/filesystem.js';
-import type { Machine } from '../src/file/machine.js';
+import type { DiskFile, FileSystem } from '../src/file/filesystem.ts';
+import type { Machine } from '../src/file/machine.ts';
 
 const SECTOR = 512;
 const BLOCK = 4096;

@@ -1,8 +1,8 @@
 /** Shared helpers of the crash tests. */
 import { expect } from 'vitest';
-import type { FileLog } from '../src/file/log.js';
-import { openLogOn } from '../src/file/open.js';
-import { CrashFiles, TestMachine } from './crash-files.js';
+import type { FileLog } from '../src/file/log.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { CrashFiles, TestMachine } from './crash-files.ts';
 
 const FOLDER = '/log';
 export const SEGMENT = '/log/0000000000000001.wal';

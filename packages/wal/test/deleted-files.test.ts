@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { segmentName } from '../src/file/folder.js';
-import { openLog, readLog } from '../src/file/index.js';
+import { segmentName } from '../src/file/folder.ts';
+import { openLog, readLog } from '../src/file/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-deleted-'));
 const original = join(root, 'original');

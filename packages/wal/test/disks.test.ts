@@ -17,11 +17,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeWith, type FileSystemKind, LoopDisk, MKFS, MOUNTS, POSIX, testWith } from '@dsys/machine-kit';
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { openLog } from '../src/file/index.js';
-import { acquireLock } from '../src/file/lock.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { writeRestoredLog } from '../src/file/restore.js';
-import { acquireLock as acquireReleased } from './released-lock.js';
+import { openLog } from '../src/file/index.ts';
+import { acquireLock } from '../src/file/lock.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { writeRestoredLog } from '../src/file/restore.ts';
+import { acquireLock as acquireReleased } from './released-lock.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-disks-'));
 const disks: LoopDisk[] = [];

@@ -3,12 +3,12 @@ import { mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DirectoryMonitor } from '../src/file/directory-monitor.js';
-import type { FileLog } from '../src/file/log.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { openLogOn } from '../src/file/open.js';
-import { systemError, TestMachine } from './crash-files.js';
-import { open, record, reopen, tick, turn } from './crashing.js';
+import { DirectoryMonitor } from '../src/file/directory-monitor.ts';
+import type { FileLog } from '../src/file/log.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { systemError, TestMachine } from './crash-files.ts';
+import { open, record, reopen, tick, turn } from './crashing.ts';
 
 /** The path under which the log reports `/log`. On Windows, it has a drive. */
 const FOLDER = resolve('/log');

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { SYNC_BYTES } from '../src/file/filesystem.js';
-import { manifestLine } from '../src/file/folder.js';
-import { type InspectEvent, inspectLog, openLog } from '../src/file/index.js';
-import { openLogOn } from '../src/file/open.js';
-import { CrashFiles, systemError, TestMachine } from './crash-files.js';
+import { SYNC_BYTES } from '../src/file/filesystem.ts';
+import { manifestLine } from '../src/file/folder.ts';
+import { type InspectEvent, inspectLog, openLog } from '../src/file/index.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

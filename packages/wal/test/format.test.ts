@@ -2,11 +2,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { openLogOn } from '../src/file/open.js';
-import { FileSnapshots } from '../src/file/snapshots.js';
-import { snapshotChecksum } from '../src/format/snapshot-blocks.js';
-import { decodeSegmentHeader, encodeSegmentHeader, SNAPSHOT_BLOCK_BYTES, SnapshotDigest } from '../src/index.js';
-import { type CrashFiles, TestMachine } from './crash-files.js';
+import { openLogOn } from '../src/file/open.ts';
+import { FileSnapshots } from '../src/file/snapshots.ts';
+import { snapshotChecksum } from '../src/format/snapshot-blocks.ts';
+import { decodeSegmentHeader, encodeSegmentHeader, SNAPSHOT_BLOCK_BYTES, SnapshotDigest } from '../src/index.ts';
+import { type CrashFiles, TestMachine } from './crash-files.ts';
 
 const frozen = (name: string): string => fileURLToPath(new URL(`vectors/v1/${name}`, import.meta.url));
 const record = (n: number): Uint8Array => Uint8Array.from({ length: n * 5 }, (_, i) => (n + i) & 0xff);

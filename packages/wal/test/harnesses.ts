@@ -1,10 +1,10 @@
 /** Conformance harnesses for the in-memory storage, and for the file log on a simulated file system. */
 
-import type { FileLog } from '../src/file/log.js';
-import { openLogOn } from '../src/file/open.js';
-import { MemoryDisk, type MemoryStorage, openMemory } from '../src/index.js';
-import type { StorageHarness } from '../src/testing/index.js';
-import { CrashFiles, systemError, TestMachine } from './crash-files.js';
+import type { FileLog } from '../src/file/log.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { MemoryDisk, type MemoryStorage, openMemory } from '../src/index.ts';
+import type { StorageHarness } from '../src/testing/index.ts';
+import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
 
 export async function memoryHarness(): Promise<Required<StorageHarness>> {
   const disk = new MemoryDisk({ maxRecordBytes: 8192 });

@@ -1,7 +1,7 @@
 /** A log's creation is interrupted at every step, and the next attempt again at every step. */
 import { expect, test } from 'vitest';
-import { CrashFiles } from './crash-files.js';
-import { hex, open, record, reopen } from './crashing.js';
+import { CrashFiles } from './crash-files.ts';
+import { hex, open, record, reopen } from './crashing.ts';
 
 type Interrupt = (files: CrashFiles) => CrashFiles;
 

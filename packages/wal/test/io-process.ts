@@ -1,6 +1,6 @@
 /** Appends a record and leaves the log open. With `kill-threads`, it first terminates the idle I/O threads. */
 import type { Worker } from 'node:worker_threads';
-import { openLog } from '../src/file/index.js';
+import { openLog } from '../src/file/index.ts';
 
 const [folder = '', mode] = process.argv.slice(2);
 const workers: Worker[] = [];

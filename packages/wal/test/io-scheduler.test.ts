@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { CallDone, FileCall } from '../src/file/file-call.js';
-import { IoScheduler } from '../src/file/io-scheduler.js';
-import type { ThreadHooks } from '../src/file/io-thread.js';
+import type { CallDone, FileCall } from '../src/file/file-call.ts';
+import { IoScheduler } from '../src/file/io-scheduler.ts';
+import type { ThreadHooks } from '../src/file/io-thread.ts';
 
 class FakeThread {
   readonly hooks: ThreadHooks;

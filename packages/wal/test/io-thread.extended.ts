@@ -4,8 +4,8 @@ import { closeSync, copyFileSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { beforeEach, expect, test } from 'vitest';
-import { openLog } from '../src/file/index.js';
-import { thisMachine } from '../src/file/machine.js';
+import { openLog } from '../src/file/index.ts';
+import { thisMachine } from '../src/file/machine.ts';
 
 beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs mkfifo'));
 

@@ -3,12 +3,12 @@ import { closeSync, fstatSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { blockThreadPool, newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { perform } from '../src/file/file-call.js';
-import { readEntireFile } from '../src/file/filesystem.js';
-import { openLog } from '../src/file/index.js';
-import { IoThread } from '../src/file/io-thread.js';
-import { thisMachine } from '../src/file/machine.js';
-import { nodeFiles } from '../src/file/node-files.js';
+import { perform } from '../src/file/file-call.ts';
+import { readEntireFile } from '../src/file/filesystem.ts';
+import { openLog } from '../src/file/index.ts';
+import { IoThread } from '../src/file/io-thread.ts';
+import { thisMachine } from '../src/file/machine.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
 
 const root = newFolder('dsys-io-');
 const { files } = thisMachine;

@@ -2,8 +2,8 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { Bundles } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { openLog } from '../src/file/index.js';
-import { numbered } from './child.js';
+import { openLog } from '../src/file/index.ts';
+import { numbered } from './child.ts';
 
 let programs: Bundles | undefined;
 

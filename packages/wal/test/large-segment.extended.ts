@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { openLog } from '../src/file/index.js';
+import { openLog } from '../src/file/index.ts';
 
 test('a segment whose scan pauses for the event loop opens with all its records', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'wal-'));

@@ -1,15 +1,15 @@
 /** The lock on a shared volume, with machines that share a file system in memory and a virtual clock. */
 import { describeWith, LINUX, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import type { FileSystem } from '../src/file/filesystem.js';
-import { type Holder, parseHolder, thisProcess } from '../src/file/holder.js';
-import { type LeaseClock, RENEW_MS, VALID_MS, WATCH_MS, watchForChange } from '../src/file/lease.js';
-import { acquireLock, rejectIfInUse } from '../src/file/lock.js';
-import type { FileLog } from '../src/file/log.js';
-import { openLogOn } from '../src/file/open.js';
-import { CrashFiles, systemError, TestMachine } from './crash-files.js';
-import { record, tick, turn } from './crashing.js';
-import { parseHolder as parseReleased } from './released-lock.js';
+import type { FileSystem } from '../src/file/filesystem.ts';
+import { type Holder, parseHolder, thisProcess } from '../src/file/holder.ts';
+import { type LeaseClock, RENEW_MS, VALID_MS, WATCH_MS, watchForChange } from '../src/file/lease.ts';
+import { acquireLock, rejectIfInUse } from '../src/file/lock.ts';
+import type { FileLog } from '../src/file/log.ts';
+import { openLogOn } from '../src/file/open.ts';
+import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
+import { record, tick, turn } from './crashing.ts';
+import { parseHolder as parseReleased } from './released-lock.ts';
 
 /** It does not exist on the real file system, so no socket can be created or reached. */
 const FOLDER = '/dev/null/log';

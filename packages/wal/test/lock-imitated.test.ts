@@ -4,10 +4,10 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { LINUX, newFolder, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, vi } from 'vitest';
-import { thisProcess } from '../src/file/holder.js';
-import { acquireLock, rejectIfInUse } from '../src/file/lock.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.js';
+import { thisProcess } from '../src/file/holder.ts';
+import { acquireLock, rejectIfInUse } from '../src/file/lock.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.ts';
 
 /** Makes this process look like one on a platform without `/proc`, until the test ends. */
 function imitate(platform: string): void {

@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Child } from './kill.js';
+import { Child } from './kill.ts';
 
 const programs = new Bundles(import.meta.dirname, ['lock-process.ts']);
 

@@ -4,9 +4,9 @@
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { acquireLock } from '../src/file/lock.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { acquireLock as acquireReleased } from './released-lock.js';
+import { acquireLock } from '../src/file/lock.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { acquireLock as acquireReleased } from './released-lock.ts';
 
 const [folder, platform, version] = process.argv.slice(2);
 Object.defineProperty(process, 'platform', { value: platform });

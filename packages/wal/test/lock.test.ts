@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LINUX, testWith } from '@dsys/machine-kit';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness } from '../src/file/holder.js';
-import { acquireLock } from '../src/file/lock.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { openLog } from '../src/file/open.js';
-import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.js';
-import { CrashFiles } from './crash-files.js';
+import { type Holder, type Liveness, listenerLiveness, parseHolder, processLiveness } from '../src/file/holder.ts';
+import { acquireLock } from '../src/file/lock.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { openLog } from '../src/file/open.ts';
+import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.ts';
+import { CrashFiles } from './crash-files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-lock-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryDisk, openMemory } from '../src/index.js';
+import { MemoryDisk, openMemory } from '../src/index.ts';
 
 test('flushTakes delays a flush, and appends during it share the next one', async () => {
   const disk = new MemoryDisk();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryDisk, openMemory } from '../src/index.js';
+import { MemoryDisk, openMemory } from '../src/index.ts';
 
 const bytes = (n: number): Uint8Array => Uint8Array.of(n);
 

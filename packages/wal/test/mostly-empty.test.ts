@@ -3,9 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { segmentName } from '../src/file/folder.js';
-import { openLog } from '../src/file/index.js';
-import { RECORDS_OFFSET } from '../src/format/segment.js';
+import { segmentName } from '../src/file/folder.ts';
+import { openLog } from '../src/file/index.ts';
+import { RECORDS_OFFSET } from '../src/format/segment.ts';
 
 const MIB = 1 << 20;
 

@@ -1,4 +1,4 @@
 import { mutationTests } from '@dsys/mutation-kit';
-import { mutants } from './mutants.js';
+import { mutants } from './mutants.ts';
 
 mutationTests(import.meta.url, mutants);

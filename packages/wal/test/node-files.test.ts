@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { libuvPool } from '../src/file/file-call.js';
-import { ioThreads } from '../src/file/io-scheduler.js';
-import { filesOn } from '../src/file/node-files.js';
+import { libuvPool } from '../src/file/file-call.ts';
+import { ioThreads } from '../src/file/io-scheduler.ts';
+import { filesOn } from '../src/file/node-files.ts';
 
 /** Returns real files, and the paths that the system has made durable since their last write. */
 function observedFiles() {

@@ -1,10 +1,10 @@
 /** Logs whose file numbers, positions and boot counts are about to pass 2^31 or 2^32. */
 import { expect, test } from 'vitest';
-import { MANIFEST, parseManifest, segmentName } from '../src/file/folder.js';
-import { writeMark } from '../src/format/record.js';
-import { encodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from '../src/format/segment.js';
-import { CrashFiles } from './crash-files.js';
-import { hex, open, record, reopen } from './crashing.js';
+import { MANIFEST, parseManifest, segmentName } from '../src/file/folder.ts';
+import { writeMark } from '../src/format/record.ts';
+import { encodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from '../src/format/segment.ts';
+import { CrashFiles } from './crash-files.ts';
+import { hex, open, record, reopen } from './crashing.ts';
 
 /** Returns an empty log that has one segment with this number, and continues at this position. */
 async function oldLog(number: number, position: number, boot: number) {

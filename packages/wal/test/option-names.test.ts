@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemoryDisk } from '../src/index.js';
+import { MemoryDisk } from '../src/index.ts';
 
 test('cloning a MemoryDisk keeps its limits', () => {
   const copy = new MemoryDisk({ maxRecordBytes: 100, maxAppendBytes: 1000 }).clone();

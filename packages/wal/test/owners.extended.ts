@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { describeWith, LINUX, MOUNTS, testWith } from '@dsys/machine-kit';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { openLog, readLog } from '../src/file/index.js';
-import { acquireLock } from '../src/file/lock.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { probeOwner } from '../src/file/owner-liveness.js';
-import { type Child, startChild } from './kill.js';
-import { acquireLock as acquireReleased } from './released-lock.js';
+import { openLog, readLog } from '../src/file/index.ts';
+import { acquireLock } from '../src/file/lock.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { probeOwner } from '../src/file/owner-liveness.ts';
+import { type Child, startChild } from './kill.ts';
+import { acquireLock as acquireReleased } from './released-lock.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-owners-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FaultyDisk, GCC, testWith } from '@dsys/machine-kit';
 import { afterAll, expect, test } from 'vitest';
-import { openLog } from '../src/file/index.js';
-import { killAgainAndAgain, startChild } from './kill.js';
+import { openLog } from '../src/file/index.ts';
+import { killAgainAndAgain, startChild } from './kill.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
 const demanded = process.env['DSYS_DEMAND'] === '1';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { killAgainAndAgain } from './kill.js';
+import { killAgainAndAgain } from './kill.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 

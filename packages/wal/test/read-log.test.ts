@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { openLog, readLog } from '../src/file/index.js';
-import type { StoredRecord } from '../src/index.js';
+import { openLog, readLog } from '../src/file/index.ts';
+import type { StoredRecord } from '../src/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-read-log-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

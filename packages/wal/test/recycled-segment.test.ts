@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { DATA, RecordReader, writeData, writeMark } from '../src/format/record.js';
-import { encodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from '../src/format/segment.js';
-import { walkLog } from '../src/format/walk.js';
+import { DATA, RecordReader, writeData, writeMark } from '../src/format/record.ts';
+import { encodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from '../src/format/segment.ts';
+import { walkLog } from '../src/format/walk.ts';
 
 test('old payloads that resemble headers cost no checksums, and hide no record after them', async () => {
   const [logId, segmentBytes] = [new Uint8Array(16), 1 << 16];

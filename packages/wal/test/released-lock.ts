@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { WalError } from '../src/errors.js';
-import { errorCode, type FileSystem, readEntireFile, removeIfExists } from '../src/file/filesystem.js';
+import { WalError } from '../src/errors.ts';
+import { errorCode, type FileSystem, readEntireFile, removeIfExists } from '../src/file/filesystem.ts';
 
 /** A lock that is held. */
 export interface Lock {

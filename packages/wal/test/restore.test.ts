@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { newFolder, POSIX, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openLog, remedyIfNotEmpty, writeRestoredLog } from '../src/file/index.js';
+import { openLog, remedyIfNotEmpty, writeRestoredLog } from '../src/file/index.ts';
 
 const SMALL = { segmentBytes: 16_384 };
 

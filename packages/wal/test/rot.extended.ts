@@ -1,7 +1,7 @@
 /** Bit flips and truncated files. */
 import { expect, test } from 'vitest';
-import { CrashFiles, TestMachine } from './crash-files.js';
-import { hex, open, record, reopen, SEGMENT, turn } from './crashing.js';
+import { CrashFiles, TestMachine } from './crash-files.ts';
+import { hex, open, record, reopen, SEGMENT, turn } from './crashing.ts';
 
 test('flipping any bit of a small log is either detected or harmless', async () => {
   const files = new CrashFiles();

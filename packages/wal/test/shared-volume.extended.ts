@@ -5,8 +5,8 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BINDFS, describeWith, MOUNTS, newFolder } from '@dsys/machine-kit';
 import { expect, type TestContext, test } from 'vitest';
-import { openLog } from '../src/file/index.js';
-import { type Child, startChild } from './kill.js';
+import { openLog } from '../src/file/index.ts';
+import { type Child, startChild } from './kill.ts';
 
 function newVolume({ onTestFinished }: TestContext) {
   const root = newFolder('dsys-volume-');

@@ -3,13 +3,13 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { thisProcess } from '../src/file/holder.js';
-import { acquireLock } from '../src/file/lock.js';
-import { thisMachine } from '../src/file/machine.js';
-import { nodeFiles } from '../src/file/node-files.js';
-import { openLog, openLogOn } from '../src/file/open.js';
-import { systemError } from './crash-files.js';
-import { record } from './crashing.js';
+import { thisProcess } from '../src/file/holder.ts';
+import { acquireLock } from '../src/file/lock.ts';
+import { thisMachine } from '../src/file/machine.ts';
+import { nodeFiles } from '../src/file/node-files.ts';
+import { openLog, openLogOn } from '../src/file/open.ts';
+import { systemError } from './crash-files.ts';
+import { record } from './crashing.ts';
 
 const CODES = ['EPERM', 'EACCES', 'EBUSY'];
 

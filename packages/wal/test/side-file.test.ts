@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { libuvPool } from '../src/file/file-call.js';
-import { sideFileAt } from '../src/file/side-file.js';
-import { MemoryDisk, openMemory } from '../src/index.js';
+import { libuvPool } from '../src/file/file-call.ts';
+import { sideFileAt } from '../src/file/side-file.ts';
+import { MemoryDisk, openMemory } from '../src/index.ts';
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'side-file-'));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { FileSystem } from '../src/file/filesystem.js';
-import { FileSnapshots } from '../src/file/snapshots.js';
+import type { FileSystem } from '../src/file/filesystem.ts';
+import { FileSnapshots } from '../src/file/snapshots.ts';
 
 test('a listing omits a snapshot that is removed after the folder was read', async () => {
   const files = {

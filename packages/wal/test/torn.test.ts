@@ -1,6 +1,6 @@
 /** Power cuts in the middle of a flush. */
 import { expect, test } from 'vitest';
-import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.js';
+import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
 
 test.each([
   [3, [record(10, 600), record(11, 500), record(12, 900), record(13, 10)]],

@@ -1,8 +1,8 @@
 /** Arguments of the wrong type from plain JavaScript. The in-memory and file logs must reject the same ones. */
 import { describe, expect, test } from 'vitest';
-import { inspectLog, openLog, readLog } from '../src/file/index.js';
-import type { Storage } from '../src/index.js';
-import { fileHarness, memoryHarness } from './harnesses.js';
+import { inspectLog, openLog, readLog } from '../src/file/index.ts';
+import type { Storage } from '../src/index.ts';
+import { fileHarness, memoryHarness } from './harnesses.ts';
 
 const bytes = Uint8Array.of(1, 2, 3);
 

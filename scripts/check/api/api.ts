@@ -1,9 +1,9 @@
 /** Checks that each library's committed `api.md` matches its built declarations. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Check, Finding } from '../check.js';
-import { type Member, readMembers } from '../workspace.js';
-import { apiReports, missingDeclarations } from './report.js';
+import type { Check, Finding } from '../check.ts';
+import { type Member, readMembers } from '../workspace.ts';
+import { apiReports, missingDeclarations } from './report.ts';
 
 export const api: Check = {
   name: 'api',

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { codeExports, type Member } from '../workspace.js';
+import { codeExports, type Member } from '../workspace.ts';
 
 const HEADER = `Written by \`npm run fix\` from the built declarations and verified by \`npm run check -- api\`.
 A change to this file affects users and needs a changeset.`;

@@ -3,8 +3,8 @@
  * `useBlockStatements` is not used, because it also rejects one-line guards such as `if (done) return;`.
  */
 import ts from 'typescript';
-import type { Finding } from '../check.js';
-import { placeOf, type Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import { placeOf, type Repository } from '../workspace.ts';
 
 const SOURCE = /^(?:(?:packages|apps|tests\/kits)\/[^/]+\/src|scripts)\/.+\.[cm]?[jt]s$/;
 

@@ -1,24 +1,24 @@
 /** Project conventions that no standard tool checks. Each rule is a function in this folder. */
-import type { Check, Finding } from '../check.js';
-import { type Repository, readRepository } from '../workspace.js';
-import { bodiesHaveBraces } from './braces.js';
-import { decisionsAreLinked } from './decisions.js';
-import { noClockTimerOrRandom } from './determinism.js';
-import { dependenciesInImports } from './imports.js';
-import { oneInstallCommand } from './install-instructions.js';
-import { linksResolve } from './links.js';
-import { noMachinePaths } from './machine-paths.js';
+import type { Check, Finding } from '../check.ts';
+import { type Repository, readRepository } from '../workspace.ts';
+import { bodiesHaveBraces } from './braces.ts';
+import { decisionsAreLinked } from './decisions.ts';
+import { noClockTimerOrRandom } from './determinism.ts';
+import { dependenciesInImports } from './imports.ts';
+import { oneInstallCommand } from './install-instructions.ts';
+import { linksResolve } from './links.ts';
+import { noMachinePaths } from './machine-paths.ts';
 import {
   changesetsAreValid,
   dependenciesHaveReasons,
   dependenciesInManifests,
   manifestsAreComplete,
   packedTestsDependOnAll,
-} from './manifests.js';
-import { equivalentMutantsExist, mutantsApply } from './mutants.js';
-import { sourcesHaveShape } from './shape.js';
-import { testIdsAreDefined } from './test-ids.js';
-import { testsAllRun } from './tests.js';
+} from './manifests.ts';
+import { equivalentMutantsExist, mutantsApply } from './mutants.ts';
+import { sourcesHaveShape } from './shape.ts';
+import { testIdsAreDefined } from './test-ids.ts';
+import { testsAllRun } from './tests.ts';
 
 const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]>)[] = [
   dependenciesInManifests,

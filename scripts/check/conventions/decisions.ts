@@ -1,7 +1,7 @@
 /** Checks that a reader of the code can find each decision record, and that each record which a comment names exists. */
 import { posix } from 'node:path';
-import type { Finding } from '../check.js';
-import type { Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import type { Repository } from '../workspace.ts';
 
 const RECORD = /^docs\/decisions\/\d{4}-[^/]+\.md$/;
 const SEARCHED = /\.(?:[cm]?[jt]s|md)$/;

@@ -3,9 +3,9 @@
  * on the syntax tree, so a property `clock.setTimeout`, the type `Date` or a parameter named `performance` is allowed.
  */
 import ts from 'typescript';
-import type { Finding } from '../check.js';
-import { mayDoIo } from '../dependencies.js';
-import { placeOf, type Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import { mayDoIo } from '../dependencies.ts';
+import { placeOf, type Repository } from '../workspace.ts';
 
 const INJECT_HINT = 'take it as an argument or an option; drivers own the clock, the timers and the randomness';
 

@@ -1,8 +1,8 @@
 /** Checks that all pages give the installation command that `config.installFrom` in the root manifest selects. */
-import { INSTALL_COMMANDS, isPage, withNpmInstall, withoutAlternatives } from '../../release/install-text.js';
-import { readSettings } from '../../release/settings.js';
-import type { Finding } from '../check.js';
-import { published, type Repository } from '../workspace.js';
+import { INSTALL_COMMANDS, isPage, withNpmInstall, withoutAlternatives } from '../../release/install-text.ts';
+import { readSettings } from '../../release/settings.ts';
+import type { Finding } from '../check.ts';
+import { published, type Repository } from '../workspace.ts';
 
 const ANY_COMMAND = /\bnode \S*add\.mjs|\b(?:npm|pnpm|yarn) (?:install|i|add)\b[^`\n]* (?:@dsys\/|git\+)/;
 

@@ -4,8 +4,8 @@
  */
 import { posix } from 'node:path';
 import GithubSlugger from 'github-slugger';
-import type { Finding } from '../check.js';
-import type { Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import type { Repository } from '../workspace.ts';
 
 const EXEMPT = /^\.changeset\/|\/api\.md$|^tests\/released\/test\/vectors\//;
 const CODE_BLOCK = /^ *(`{3,}).*?^ *\1/gms;

@@ -1,6 +1,6 @@
 /** Checks that no file contains machine-specific paths or registry URLs. */
-import type { Finding } from '../check.js';
-import type { Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import type { Repository } from '../workspace.ts';
 
 interface Word {
   readonly pattern: RegExp;

@@ -4,9 +4,9 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Finding } from '../check.js';
-import { ALLOWED_DEPENDENCIES, SCOPE } from '../dependencies.js';
-import { codeExports, type Member, published, type Repository, runtimeDependencies } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import { ALLOWED_DEPENDENCIES, SCOPE } from '../dependencies.ts';
+import { codeExports, type Member, published, type Repository, runtimeDependencies } from '../workspace.ts';
 
 /** `@dsys/codec/testing` → `codec`. */
 function libraryOf(specifier: string): string {

@@ -4,10 +4,10 @@
  */
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { staleEquivalents } from '../../../tests/kits/mutation-kit/src/generated/command.js';
-import type { Mutant } from '../../../tests/kits/mutation-kit/src/mutation-tests.js';
-import type { Finding } from '../check.js';
-import type { Repository } from '../workspace.js';
+import { staleEquivalents } from '../../../tests/kits/mutation-kit/src/generated/command.ts';
+import type { Mutant } from '../../../tests/kits/mutation-kit/src/mutation-tests.ts';
+import type { Finding } from '../check.ts';
+import type { Repository } from '../workspace.ts';
 
 type Problem = Omit<Finding, 'at'>;
 

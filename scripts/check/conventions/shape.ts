@@ -4,8 +4,8 @@
  */
 import { posix } from 'node:path';
 import ts from 'typescript';
-import type { Finding } from '../check.js';
-import { placeOf, type Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import { placeOf, type Repository } from '../workspace.ts';
 
 const VAGUE = new Set(['utils', 'util', 'helpers', 'helper', 'common', 'misc']);
 

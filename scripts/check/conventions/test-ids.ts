@@ -3,9 +3,9 @@
  * `… (R8)`. The ID is that of a mutant in the test's own workspace, unless a package precedes it, as in `raft R8: …`.
  */
 import ts from 'typescript';
-import type { Finding } from '../check.js';
-import { placeOf, type Repository } from '../workspace.js';
-import { rootName } from './tests.js';
+import type { Finding } from '../check.ts';
+import { placeOf, type Repository } from '../workspace.ts';
+import { rootName } from './tests.ts';
 
 const TEST_FILE = /^(.+?)\/test\/(?!(?:.*\/)?(?:fixture|vectors)\/).*\.ts$/;
 const MUTANT_LIST = /\/test\/(?:.*\/)?mutants(?:-\w+|\/[\w-]+)?\.ts$/;

@@ -1,7 +1,7 @@
 /** Rejects tests marked `.only`, and tests marked `.skip` or `.todo` without a reason. */
 import ts from 'typescript';
-import type { Finding } from '../check.js';
-import { placeOf, type Repository } from '../workspace.js';
+import type { Finding } from '../check.ts';
+import { placeOf, type Repository } from '../workspace.ts';
 
 const STARTERS = new Set(['test', 'it', 'describe', 'suite', 'bench']);
 

@@ -1,6 +1,6 @@
 /** Decides which programs also run in a browser. The site gives those a Run button. */
-import { NODE_ENTRIES, NODE_LIBRARIES, SCOPE } from '../dependencies.js';
-import { DECLARATION, type Snippet } from './extract.js';
+import { NODE_ENTRIES, NODE_LIBRARIES, SCOPE } from '../dependencies.ts';
+import { DECLARATION, type Snippet } from './extract.ts';
 
 const IMPORT = /^(?:import\s+(?!type\b)(?:[^'";]*\sfrom\s+)?|.*(?<!\.)\bimport\()['"]([^'"]+)['"]/gm;
 /** The globals of Node.js, and the simulator's option that replaces them. */

@@ -9,7 +9,7 @@
  *
  * `js` and `mjs` are run as ES modules, `cjs` as CommonJS. A line `console.log(…); // → 42` states the expected output.
  */
-import type { Finding } from '../check.js';
+import type { Finding } from '../check.ts';
 
 export interface Snippet {
   readonly file: string;

@@ -4,10 +4,10 @@
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Check, Finding } from '../check.js';
-import { inParallel, program } from '../program.js';
-import { published, readMembers, readRepository, runtimeDependencies } from '../workspace.js';
-import { extract, extractExamples, outputMismatches, type Snippet } from './extract.js';
+import type { Check, Finding } from '../check.ts';
+import { inParallel, program } from '../program.ts';
+import { published, readMembers, readRepository, runtimeDependencies } from '../workspace.ts';
+import { extract, extractExamples, outputMismatches, type Snippet } from './extract.ts';
 
 export const snippets: Check = {
   name: 'snippets',

@@ -17,9 +17,9 @@ import { median } from '@dsys/bench-kit';
 import { buildGoClient } from '@dsys/bench-kit/served';
 import type { Lease } from '@dsys/kv';
 import type * as EtcdClient from '@dsys/kv/etcd-client';
-import { FailoverCluster, IDS, THIS_CHECKOUT } from '../src/failover-cluster.js';
-import { sleep } from '../src/waiting.js';
-import { type ServedCluster, startEtcd, startKv } from './served-clusters.js';
+import { FailoverCluster, IDS, THIS_CHECKOUT } from '../src/failover-cluster.ts';
+import { sleep } from '../src/waiting.ts';
+import { type ServedCluster, startEtcd, startKv } from './served-clusters.ts';
 
 const WATCHES = 3_000;
 const OTHER_CHANGES = 50_000;

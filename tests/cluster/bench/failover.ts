@@ -13,8 +13,8 @@ import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median } from '@dsys/bench-kit';
-import { FailoverCluster, IDS } from '../src/failover-cluster.js';
-import { sleep } from '../src/waiting.js';
+import { FailoverCluster, IDS } from '../src/failover-cluster.ts';
+import { sleep } from '../src/waiting.ts';
 
 /** The default minimum election timeout, and the target for the median wait as a share of it. */
 const SERVICES = {

@@ -1,6 +1,6 @@
 /** One member of a benchmark's cluster. It also generates the load, as an application that embeds a member does. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SERVICES, type Setup } from './services.js';
+import { SERVICES, type Setup } from './services.ts';
 
 const [service, json] = process.argv.slice(2) as [string, string];
 const running = await SERVICES[service]!(JSON.parse(json) as Setup);

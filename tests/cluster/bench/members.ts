@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
 import type { ClusterFile } from '@dsys/pbft/service';
 import { build } from 'esbuild';
-import type { Jobs } from './member-process.js';
-import { SERVICES, type Setup } from './services.js';
+import type { Jobs } from './member-process.ts';
+import { SERVICES, type Setup } from './services.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 export const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));

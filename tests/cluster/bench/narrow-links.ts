@@ -14,8 +14,8 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { freePort } from '@dsys/machine-kit/ports';
 import type * as Raft from '@dsys/raft/service';
-import { sleep } from '../src/waiting.js';
-import { THIS_CHECKOUT } from './members.js';
+import { sleep } from '../src/waiting.ts';
+import { THIS_CHECKOUT } from './members.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const CALL_BYTES = 2 ** 20 - 32;

@@ -4,7 +4,7 @@
  *     npm run bench:overload -- [--seconds 30] [SERVICE …]
  */
 import { parseArgs } from 'node:util';
-import { startMembers, THIS_CHECKOUT } from './members.js';
+import { startMembers, THIS_CHECKOUT } from './members.ts';
 
 const OVERLOAD = 3;
 const CALLERS = 256;

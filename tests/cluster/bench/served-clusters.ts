@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { etcdMembers } from '@dsys/bench-kit/served';
 import { freePort } from '@dsys/machine-kit/ports';
-import { FailoverCluster, IDS } from '../src/failover-cluster.js';
-import { until } from '../src/waiting.js';
+import { FailoverCluster, IDS } from '../src/failover-cluster.ts';
+import { until } from '../src/waiting.ts';
 
 /** Members are numbered by their position in `urls`. */
 export interface ServedCluster {

@@ -9,8 +9,8 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { median, ratioSpread, spread } from '@dsys/bench-kit';
-import { startMembers, THIS_CHECKOUT } from './members.js';
-import { SERVICES } from './services.js';
+import { startMembers, THIS_CHECKOUT } from './members.ts';
+import { SERVICES } from './services.ts';
 
 const MIN_RATIO = 0.95;
 const WARM_UP_ROUNDS = 3;

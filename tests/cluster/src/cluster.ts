@@ -6,9 +6,9 @@ import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Authority, FaultyDisk, GCC, OPENSSL, type Program } from '@dsys/machine-kit';
-import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
-import { TcpProxy } from '../../../packages/chaos/src/driver/proxy.js';
-import { type Given, processesOf } from './programs.js';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.ts';
+import { TcpProxy } from '../../../packages/chaos/src/driver/proxy.ts';
+import { type Given, processesOf } from './programs.ts';
 
 /** A node's addresses, data directory and credentials. */
 export interface Place {

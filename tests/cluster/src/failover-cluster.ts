@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
 import { build } from 'esbuild';
-import type { Jobs, Setup } from './failover-member.js';
-import { until } from './waiting.js';
+import type { Jobs, Setup } from './failover-member.ts';
+import { until } from './waiting.ts';
 
 export const IDS = ['n1', 'n2', 'n3'];
 export const THIS_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));

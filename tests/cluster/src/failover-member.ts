@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Kv from '@dsys/kv';
 import type * as EtcdServer from '@dsys/kv/etcd-server';
 import type * as Raft from '@dsys/raft/service';
-import { sleep, until } from './waiting.js';
+import { sleep, until } from './waiting.ts';
 
 export interface Setup {
   readonly service: 'kv' | 'raft' | 'paxos';

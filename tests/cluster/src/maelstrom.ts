@@ -6,8 +6,8 @@
  */
 import { createInterface } from 'node:readline';
 import { type Random, seededRandom, unit } from '@dsys/core';
-import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
-import { sleep } from './waiting.js';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.ts';
+import { sleep } from './waiting.ts';
 
 /** Message faults, with rates in 0..1. Client messages are only duplicated and delayed. */
 export interface Faults {

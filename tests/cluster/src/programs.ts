@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { newScratch } from '@dsys/machine-kit';
 import { build } from 'esbuild';
-import { Processes } from '../../../packages/chaos/src/driver/processes.js';
+import { Processes } from '../../../packages/chaos/src/driver/processes.ts';
 
 /** Returns a program's arguments. */
 export type Given = (id: string, folder: string) => { readonly args?: string[]; readonly env?: Record<string, string> };

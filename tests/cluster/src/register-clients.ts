@@ -1,8 +1,8 @@
 /** Key-value clients that record a history. Each has one request in flight. */
 import { type HistoryEvent, keyValue, linearizable, type Verdict } from '@dsys/check';
 import { below, type Random, seededRandom, split } from '@dsys/core';
-import type { MaelstromNetwork } from './maelstrom.js';
-import { until } from './waiting.js';
+import type { MaelstromNetwork } from './maelstrom.ts';
+import { until } from './waiting.ts';
 
 /** Workload settings. */
 export interface RegisterRun {

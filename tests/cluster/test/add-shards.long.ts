@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { Bundles } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { startBank } from './shard-cluster.js';
-import type { ImporterOptions } from './shard-importer.js';
+import { startBank } from './shard-cluster.ts';
+import type { ImporterOptions } from './shard-importer.ts';
 
 const KEYS = 200_000;
 const TIMEOUT_MS = 120_000;

@@ -4,8 +4,8 @@ import { freePort } from '@dsys/machine-kit/ports';
 import type { Protocol } from '@dsys/scenario-kit/membership';
 import { openTcp, type TcpTransport } from '@dsys/transport/tcp';
 import { describe, expect, test } from 'vitest';
-import { sleep } from '../src/waiting.js';
-import { Cluster, PROTOCOLS } from './missed-members.js';
+import { sleep } from '../src/waiting.ts';
+import { Cluster, PROTOCOLS } from './missed-members.ts';
 
 /** Starts a, b and c. It then stops c, and records a new address for it. */
 async function startWithoutC(protocol: Protocol) {

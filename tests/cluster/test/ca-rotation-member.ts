@@ -1,7 +1,7 @@
 /** One member of several services. It reads its credentials from a file at start-up and on SIGHUP. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Layout, renew, SERVICES, stop } from './every-service.js';
+import { type Layout, renew, SERVICES, stop } from './every-service.ts';
 
 const [id, folder, json] = process.argv.slice(2) as [string, string, string];
 const credentials = () => JSON.parse(readFileSync(join(folder, `${id}.json`), 'utf8'));

@@ -9,8 +9,8 @@ import { Bundles, newFolder, OPENSSL, POSIX, testWith } from '@dsys/machine-kit'
 import { freePort } from '@dsys/machine-kit/ports';
 import type { Credentials } from '@dsys/transport/tcp';
 import { expect, onTestFinished } from 'vitest';
-import { sleep, until } from '../src/waiting.js';
-import { type Layout, type Running, renew, SERVICES, stop } from './every-service.js';
+import { sleep, until } from '../src/waiting.ts';
+import { type Layout, type Running, renew, SERVICES, stop } from './every-service.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const CALLERS = 4;

@@ -1,4 +1,4 @@
-import { killsUnderLoad, mixedFaults } from './under-load.js';
+import { killsUnderLoad, mixedFaults } from './under-load.ts';
 
 mixedFaults('caspaxos', 30);
 killsUnderLoad('caspaxos', 3);

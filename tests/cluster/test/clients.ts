@@ -1,9 +1,9 @@
 /** Clients that each keep one request in flight and retry it across leader changes until it completes. */
 import type { HistoryEvent } from '@dsys/check';
 import { below, type Random, seededRandom, split } from '@dsys/core';
-import type { Client } from '../../../examples/advanced/lin-kv/client.js';
-import { sleep, until } from '../src/index.js';
-import type { KvCluster } from './kv-cluster.js';
+import type { Client } from '../../../examples/advanced/lin-kv/client.ts';
+import { sleep, until } from '../src/index.ts';
+import type { KvCluster } from './kv-cluster.ts';
 
 export interface Load {
   readonly clients: number;

@@ -9,7 +9,7 @@ import * as raft from '@dsys/raft/service';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, expect, test } from 'vitest';
-import { CASES } from './node-classes.js';
+import { CASES } from './node-classes.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'dsys-deleted-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));

@@ -8,8 +8,8 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { SigningKey } from '@dsys/pbft/keys';
 import { connect, defineService, DIRECTORY_FILES as FILES, type PbftMember, replicate } from '@dsys/pbft/service';
 import { onTestFinished } from 'vitest';
-import { until } from '../src/waiting.js';
-import { type Deployment, QUIET } from './every-service.js';
+import { until } from '../src/waiting.ts';
+import { type Deployment, QUIET } from './every-service.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4'];
 const DAYS = { first: 1, second: 2 };

@@ -5,7 +5,7 @@ import { Authority, type CertificateOptions, describeWith, newFolder, OPENSSL } 
 import { freePort } from '@dsys/machine-kit/ports';
 import type { Credentials } from '@dsys/transport/tcp';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { until } from '../src/waiting.js';
+import { until } from '../src/waiting.ts';
 import {
   type Deployment,
   type Options,
@@ -17,8 +17,8 @@ import {
   type ServiceKind,
   stop,
   type Telemetry,
-} from './every-service.js';
-import { deployPbft } from './every-service-pbft.js';
+} from './every-service.ts';
+import { deployPbft } from './every-service-pbft.ts';
 
 const HOUR = 3_600_000;
 const ROLES = ['member', 'client'] as const;

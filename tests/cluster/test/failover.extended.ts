@@ -1,7 +1,7 @@
 /** With an election timeout of ten minutes, only a leader-down hint can start an election, however slow the machine is. */
 import { test } from 'vitest';
-import { FailoverCluster, IDS } from '../src/failover-cluster.js';
-import { until } from '../src/waiting.js';
+import { FailoverCluster, IDS } from '../src/failover-cluster.ts';
+import { until } from '../src/waiting.ts';
 
 const NO_TIMEOUT = { electionTimeoutMs: { min: 600_000, max: 600_000 }, heartbeatMs: 20 };
 

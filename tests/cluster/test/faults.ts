@@ -1,6 +1,6 @@
 /** Node faults. Each lasts for a while and is healed when `inflict` resolves. */
-import { sleep } from '../src/index.js';
-import type { KvCluster } from './kv-cluster.js';
+import { sleep } from '../src/index.ts';
+import type { KvCluster } from './kv-cluster.ts';
 
 export const FAULTS = [
   'kill',

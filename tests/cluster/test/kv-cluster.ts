@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import type { CasRegisterStatus, MultiPaxosStatus } from '@dsys/paxos/driver';
 import type { RaftStatus } from '@dsys/raft/driver';
-import { Client } from '../../../examples/advanced/lin-kv/client.js';
-import { Cluster, sleep, until } from '../src/index.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.ts';
+import { Cluster, sleep, until } from '../src/index.ts';
 
 export const PROGRAM: string = fileURLToPath(new URL('../../../examples/advanced/lin-kv/main.ts', import.meta.url));
 

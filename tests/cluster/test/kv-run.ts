@@ -1,10 +1,10 @@
 /** Runs a cluster under load and faults, and collects the results. */
 import type { Verdict } from '@dsys/check';
 import { testWith } from '@dsys/machine-kit';
-import { judge, NEEDS } from '../src/index.js';
-import { Clients, type Load } from './clients.js';
-import { type Fault, inflict } from './faults.js';
-import { KvCluster } from './kv-cluster.js';
+import { judge, NEEDS } from '../src/index.ts';
+import { Clients, type Load } from './clients.ts';
+import { type Fault, inflict } from './faults.ts';
+import { KvCluster } from './kv-cluster.ts';
 
 export interface Outcome {
   readonly verdict: Verdict;

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '@dsys/check';
 import { test } from 'vitest';
-import { judge } from '../src/index.js';
-import { runLinKv } from './lin-kv.js';
+import { judge } from '../src/index.ts';
+import { runLinKv } from './lin-kv.ts';
 
 // Run concurrently, because the runs mostly wait.
 test.concurrent.for(['raft', 'multi-paxos', 'caspaxos'] as const)(

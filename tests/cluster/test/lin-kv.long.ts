@@ -1,3 +1,3 @@
-import { mixedFaults } from './under-load.js';
+import { mixedFaults } from './under-load.ts';
 
 mixedFaults('raft', 100);

@@ -1,9 +1,9 @@
 /** Runs `examples/advanced/lin-kv` processes under continuous load and a sequence of faults. */
 
 import { below, seededRandom, split } from '@dsys/core';
-import type { Processes } from '../../../packages/chaos/src/driver/processes.js';
-import { type Faults, judge, MaelstromNetwork, processesOf, RegisterClients, sleep } from '../src/index.js';
-import { PROGRAM, type Protocol } from './kv-cluster.js';
+import type { Processes } from '../../../packages/chaos/src/driver/processes.ts';
+import { type Faults, judge, MaelstromNetwork, processesOf, RegisterClients, sleep } from '../src/index.ts';
+import { PROGRAM, type Protocol } from './kv-cluster.ts';
 
 const BAD: Faults = { lossRate: 0.05, copyRate: 0.1, delayMs: 30 };
 

@@ -7,7 +7,7 @@ import { replicateIn as replicateWithPaxos } from '@dsys/paxos/service-testing';
 import { replicateIn as replicateWithRaft } from '@dsys/raft/service-testing';
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { expect, test } from 'vitest';
-import { runWithSockets } from './crowds/lease-loss.js';
+import { runWithSockets } from './crowds/lease-loss.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const options = { log() {} };

@@ -3,9 +3,9 @@
  * once.
  */
 import { expect } from 'vitest';
-import { judge } from '../src/index.js';
-import { Clients } from './clients.js';
-import { clusterTest, withCluster } from './kv-run.js';
+import { judge } from '../src/index.ts';
+import { Clients } from './clients.ts';
+import { clusterTest, withCluster } from './kv-run.ts';
 
 for (const protocol of ['raft', 'multi-paxos', 'caspaxos'] as const) {
   clusterTest(`${protocol}: a rolling restart of three nodes affects only latency`, async () => {

@@ -7,8 +7,8 @@ import type { Protocol } from '@dsys/scenario-kit/membership';
 import { Port, type Security } from '@dsys/transport/port';
 import type { TcpTransport } from '@dsys/transport/tcp';
 import { describe, expect, onTestFinished } from 'vitest';
-import { sleep } from '../src/waiting.js';
-import { addWithoutC, Cluster, checkRemovedMember, WITH_LEADER } from './missed-members.js';
+import { sleep } from '../src/waiting.ts';
+import { addWithoutC, Cluster, checkRemovedMember, WITH_LEADER } from './missed-members.ts';
 
 /** Returns the cluster's credentials for a node, or those of another cluster. */
 type Issuer = (id: string, isTrusted: boolean) => Security;

@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
-import { addWithoutC, Cluster, checkRemovedMember, PROTOCOLS, WITH_LEADER } from './missed-members.js';
+import { addWithoutC, Cluster, checkRemovedMember, PROTOCOLS, WITH_LEADER } from './missed-members.ts';
 
 async function start(protocol, addressOf = (id: string) => id) {
   const [clock, network] = [new ManualClock(), memoryNetwork()];

@@ -1,6 +1,6 @@
 import { OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { move } from './moving.js';
+import { move } from './moving.ts';
 
 testWith(
   [OPENSSL],

@@ -1,7 +1,7 @@
 import { OPENSSL, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { quantile } from './kv-run.js';
-import { move } from './moving.js';
+import { quantile } from './kv-run.ts';
+import { move } from './moving.ts';
 
 testWith([OPENSSL], 'a cluster recovers from each of 20 simultaneous changes of all addresses', async () => {
   const tookMs = await move(20);

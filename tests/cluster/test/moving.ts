@@ -4,9 +4,9 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { certify } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
-import { Client } from '../../../examples/advanced/lin-kv/client.js';
-import { processesOf } from '../src/index.js';
-import { PROGRAM } from './kv-cluster.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.ts';
+import { processesOf } from '../src/index.ts';
+import { PROGRAM } from './kv-cluster.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 

@@ -1,4 +1,4 @@
-import { killsUnderLoad, mixedFaults } from './under-load.js';
+import { killsUnderLoad, mixedFaults } from './under-load.ts';
 
 mixedFaults('multi-paxos', 30);
 killsUnderLoad('multi-paxos', 3);

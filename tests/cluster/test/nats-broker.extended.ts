@@ -7,7 +7,7 @@ import { openNats } from '@dsys/transport/nats';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { connect } from '@nats-io/transport-node';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { cleanups, IDS, NATS } from './networks.js';
+import { cleanups, IDS, NATS } from './networks.ts';
 
 const PATIENT = { timeout: 120_000 };
 const COMMON = { name: 'shop', members: IDS, timeoutMs: PATIENT.timeout, log() {} };

@@ -5,7 +5,7 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory, type Storage } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { CASES, log, machineOf, members } from './node-classes.js';
+import { CASES, log, machineOf, members } from './node-classes.ts';
 
 describe.each(CASES)('%s', (name, Node, admin, options) => {
   const start = (storage: Storage, more: object = {}, how = name.split('.')[1] as 'bootstrap' | 'join' | 'restart') =>

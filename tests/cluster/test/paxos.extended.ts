@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { sleep, until } from '../src/index.js';
-import { clusterTest, underFaults, withCluster } from './kv-run.js';
+import { sleep, until } from '../src/index.ts';
+import { clusterTest, underFaults, withCluster } from './kv-run.ts';
 
 clusterTest(
   'Multi-Paxos and CASPaxos stay linearizable and lose no writes while nodes are killed and isolated',

@@ -3,8 +3,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { expect, onTestFinished, test } from 'vitest';
-import { useRealKeys, useSymbolicKeys } from '../../../packages/pbft/sim/service/symbolic-keys.js';
-import { startPbft } from './distance/clusters.js';
+import { useRealKeys, useSymbolicKeys } from '../../../packages/pbft/sim/service/symbolic-keys.ts';
+import { startPbft } from './distance/clusters.ts';
 
 function heapBytesPerMember(): number {
   setFlagsFromString('--expose-gc');

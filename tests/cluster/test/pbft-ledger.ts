@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { SigningKey } from '@dsys/pbft/keys';
 import { expect } from 'vitest';
-import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.js';
-import { Cluster } from '../src/index.js';
-import type { Told } from './pbft-replica.js';
+import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.ts';
+import { Cluster } from '../src/index.ts';
+import type { Told } from './pbft-replica.ts';
 
 const PROGRAM = fileURLToPath(new URL('pbft-replica.ts', import.meta.url));
 const ids = ['n1', 'n2', 'n3', 'n4'];

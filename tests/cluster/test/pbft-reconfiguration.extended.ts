@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 import type { ConfigurationChange, Transition } from '@dsys/pbft';
 import { approveChange, SigningKey, verifyHistory } from '@dsys/pbft/keys';
 import { expect } from 'vitest';
-import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.js';
-import { Cluster, until } from '../src/index.js';
-import { clusterTest } from './kv-run.js';
-import type { Told } from './pbft-replica.js';
+import { LedgerClient } from '../../../examples/services/shared-ledger/low-level/client.ts';
+import { Cluster, until } from '../src/index.ts';
+import { clusterTest } from './kv-run.ts';
+import type { Told } from './pbft-replica.ts';
 
 const PROGRAM = fileURLToPath(new URL('pbft-replica.ts', import.meta.url));
 const seedOf = (n: number) => n.toString(16).padStart(64, '0');

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { SigningKey } from '@dsys/pbft/keys';
-import { type Settings, startReplica } from '../../../examples/services/shared-ledger/low-level/replica.js';
-import { twoStories } from './equivocation.js';
+import { type Settings, startReplica } from '../../../examples/services/shared-ledger/low-level/replica.ts';
+import { twoStories } from './equivocation.ts';
 
 /** The settings that the process is given, as JSON. */
 export interface Told extends Settings {

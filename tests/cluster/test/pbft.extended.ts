@@ -3,9 +3,9 @@
 import { createInterface } from 'node:readline';
 import type { PbftStatus } from '@dsys/pbft/driver';
 import { expect } from 'vitest';
-import { type Cluster, until } from '../src/index.js';
-import { clusterTest } from './kv-run.js';
-import { withLedger } from './pbft-ledger.js';
+import { type Cluster, until } from '../src/index.ts';
+import { clusterTest } from './kv-run.ts';
+import { withLedger } from './pbft-ledger.ts';
 
 clusterTest('four replicas execute each payment once through kill −9, a stopped primary and a full disk', async () => {
   await withLedger(null, async (cluster, pays) => {

@@ -1,7 +1,7 @@
 /** Payments while one replica after the other is killed, stopped, or has a full disk. DSYS_SCALE=1: 40 faults. */
 import { pick, seededRandom } from '@dsys/core';
-import { clusterTest } from './kv-run.js';
-import { withLedger } from './pbft-ledger.js';
+import { clusterTest } from './kv-run.ts';
+import { withLedger } from './pbft-ledger.ts';
 
 const FAULTS = Math.ceil(40 * Number(process.env['DSYS_SCALE'] ?? 1));
 

@@ -1,8 +1,8 @@
 import { MKFS, MOUNTS, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { NEEDS } from '../src/index.js';
-import type { KvCluster } from './kv-cluster.js';
-import { liveThroughCuts, type Writers } from './power.js';
+import { NEEDS } from '../src/index.ts';
+import type { KvCluster } from './kv-cluster.ts';
+import { liveThroughCuts, type Writers } from './power.ts';
 
 testWith(
   [...NEEDS, MOUNTS, MKFS.ext4, MKFS.xfs, MKFS.btrfs],

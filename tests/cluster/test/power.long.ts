@@ -1,8 +1,8 @@
 import { below, seededRandom } from '@dsys/core';
 import { type FileSystemKind, MKFS, MOUNTS, testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import { NEEDS, sleep } from '../src/index.js';
-import { liveThroughCuts } from './power.js';
+import { NEEDS, sleep } from '../src/index.ts';
+import { liveThroughCuts } from './power.ts';
 
 const CUTS = Math.ceil(20 * Math.min(1, Number(process.env['DSYS_SCALE'] ?? 1)));
 /** Mean time between power cuts, so that twenty take a minute. */

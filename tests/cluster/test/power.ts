@@ -2,9 +2,9 @@
  * Repeatedly cuts power to all disks of a cluster, and checks that each disk image contains all acknowledged writes.
  */
 import { type FileSystemKind, Rack } from '@dsys/machine-kit';
-import { until } from '../src/index.js';
-import type { KvCluster } from './kv-cluster.js';
-import { withCluster } from './kv-run.js';
+import { until } from '../src/index.ts';
+import type { KvCluster } from './kv-cluster.ts';
+import { withCluster } from './kv-run.ts';
 
 /** The last acknowledged value of each key before a cut, which its disk image must contain. */
 interface Cut {

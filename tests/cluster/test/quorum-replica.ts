@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { QuorumNode } from '@dsys/quorum/driver';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
-import type { Place } from '../src/index.js';
+import type { Place } from '../src/index.ts';
 
 /** The settings that the process is given, as JSON. */
 export interface Told extends Place {

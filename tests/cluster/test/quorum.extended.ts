@@ -1,9 +1,9 @@
 /** Processes of `@dsys/quorum` over mutual TLS, killed, cut off from each other and replaced while clients write. */
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import { Cluster, until } from '../src/index.js';
-import { clusterTest } from './kv-run.js';
-import type { Asked, Wanted } from './quorum-replica.js';
+import { Cluster, until } from '../src/index.ts';
+import { clusterTest } from './kv-run.ts';
+import type { Asked, Wanted } from './quorum-replica.ts';
 
 const PROGRAM = fileURLToPath(new URL('quorum-replica.ts', import.meta.url));
 const IDS = ['n1', 'n2', 'n3'];

@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { judge, until } from '../src/index.js';
-import { Clients, type Load } from './clients.js';
-import { clusterTest, withCluster } from './kv-run.js';
+import { judge, until } from '../src/index.ts';
+import { Clients, type Load } from './clients.ts';
+import { clusterTest, withCluster } from './kv-run.ts';
 
 const LOAD: Load = { clients: 8, keys: 4, seed: 2, thinkMs: 5 };
 

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { Authority } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect } from 'vitest';
-import { Client } from '../../../examples/advanced/lin-kv/client.js';
-import { processesOf } from '../src/index.js';
-import { PROGRAM } from './kv-cluster.js';
-import { clusterTest } from './kv-run.js';
+import { Client } from '../../../examples/advanced/lin-kv/client.ts';
+import { processesOf } from '../src/index.ts';
+import { PROGRAM } from './kv-cluster.ts';
+import { clusterTest } from './kv-run.ts';
 
 clusterTest('a misconfigured node reports a remedy, and keeps its data for a correct start', async () => {
   let options: Record<string, string> = {};

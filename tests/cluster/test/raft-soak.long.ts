@@ -1,9 +1,9 @@
 /** Soak tests for memory and file descriptor leaks, and for catch-up after a long outage. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { judge, sleep } from '../src/index.js';
-import { Clients } from './clients.js';
-import { clusterTest, withCluster } from './kv-run.js';
+import { judge, sleep } from '../src/index.ts';
+import { Clients } from './clients.ts';
+import { clusterTest, withCluster } from './kv-run.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const MINUTES = Math.min(10, 2 * SCALE);

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { clusterTest, underFaults, withCluster } from './kv-run.js';
+import { clusterTest, underFaults, withCluster } from './kv-run.ts';
 
 clusterTest(
   'three TLS nodes stay linearizable and lose no writes while leaders are killed, paused, cut off one way and isolated',

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import { sleep } from '../src/index.js';
-import { Clients } from './clients.js';
-import { clusterTest, quantile, withCluster } from './kv-run.js';
-import { killsUnderLoad } from './under-load.js';
+import { sleep } from '../src/index.ts';
+import { Clients } from './clients.ts';
+import { clusterTest, quantile, withCluster } from './kv-run.ts';
+import { killsUnderLoad } from './under-load.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const HOUR = 3_600_000;

@@ -8,7 +8,7 @@ import { ManualTime } from '@dsys/scenario-kit/manual-time';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { log } from './node-classes.js';
+import { log } from './node-classes.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const [FLUSH_MS, UP_MS, DOWN_MS, STEP_MS] = [1_000, 1_500, 500, 25];

@@ -28,9 +28,9 @@ import { MemoryDisk, openMemory } from '@dsys/wal';
 import { connect as connectNats } from '@nats-io/transport-node';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { until } from '../src/waiting.js';
-import { SERVICES, stop } from './every-service.js';
-import { IDS, NATS } from './networks.js';
+import { until } from '../src/waiting.ts';
+import { SERVICES, stop } from './every-service.ts';
+import { IDS, NATS } from './networks.ts';
 
 const MARKER = 'marker-of-a-secret-that-is-long-enough';
 const LOGIN = { username: 'app', password: MARKER };

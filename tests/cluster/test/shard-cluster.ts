@@ -3,8 +3,8 @@ import { cluster, listAppendWorkload, type NodeOptions, type Workload } from '@d
 import { Bundles } from '@dsys/machine-kit';
 import { connectSharded } from '@dsys/raft/shards';
 import { expect, onTestFinished } from 'vitest';
-import { bank } from './shard-bank.js';
-import type { MemberRequest } from './shard-member.js';
+import { bank } from './shard-bank.ts';
+import type { MemberRequest } from './shard-member.ts';
 
 /** Starts the bank. `layout` has the member IDs of each shard; add a spare to it before you start that spare. */
 export async function startBank(spares: readonly string[] = [], name = 'bank', shards = ['a', 'b', 'c']) {

@@ -1,6 +1,6 @@
 /** The program of the guide's "Add shards". It reports its progress and its result as lines of JSON. */
 import { type ConnectShardedOptions, connectSharded } from '@dsys/raft/shards';
-import { bank } from './shard-bank.js';
+import { bank } from './shard-bank.ts';
 
 export type ImporterOptions = Readonly<Record<'from' | 'to', ConnectShardedOptions>>;
 

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { ListStep } from '@dsys/chaos';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
-import { bank } from './shard-bank.js';
+import { bank } from './shard-bank.ts';
 
 export type MemberRequest =
   | { readonly type: 'transact'; readonly steps: readonly ListStep[] }

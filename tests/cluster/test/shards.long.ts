@@ -1,7 +1,7 @@
 import { randomFaults, record } from '@dsys/chaos';
 import { expect, test } from 'vitest';
-import { until } from '../src/index.js';
-import { startBank } from './shard-cluster.js';
+import { until } from '../src/index.ts';
+import { startBank } from './shard-cluster.ts';
 
 /** The default of `transactionTimeoutMs`. */
 const DEADLINE_MS = 5000;

@@ -3,9 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { Authority, BINDFS, describeWith, MOUNTS, newFolder, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { until } from '../src/waiting.js';
-import { QUIET, type Running, SERVICES, type ServiceKind, stop } from './every-service.js';
-import { deployPbft } from './every-service-pbft.js';
+import { until } from '../src/waiting.ts';
+import { QUIET, type Running, SERVICES, type ServiceKind, stop } from './every-service.ts';
+import { deployPbft } from './every-service-pbft.ts';
 
 /** Puts the test's further temporary directories on a FUSE mount. */
 function useSharedVolume(): void {

@@ -8,7 +8,7 @@ import { connect, defineService, replicate } from '@dsys/raft/service';
 import { dialPorts } from '@dsys/transport/port';
 import { openTcp } from '@dsys/transport/tcp';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { sleep, until } from '../src/waiting.js';
+import { sleep, until } from '../src/waiting.ts';
 
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
 const COMMON = { name: 'shop', secret: 'a secret that all members and clients share', log() {} };

@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { expectSteadyCost } from './steady-state.js';
+import { expectSteadyCost } from './steady-state.ts';
 
 // Frequent snapshots shorten the warm-up. `steady-state.long.ts` uses the defaults.
 test.each(['raft', 'paxos', 'kv', 'shards', 'quorum'] as const)(

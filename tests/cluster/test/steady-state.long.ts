@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { expectSteadyCost } from './steady-state.js';
+import { expectSteadyCost } from './steady-state.ts';
 
 /** Below 0.2, the first window ends before the log has reached its full size. */
 const SCALE = Math.min(1, Number(process.env['DSYS_SCALE']));

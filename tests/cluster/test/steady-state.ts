@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished } from 'vitest';
-import type { MemberOptions, Usage } from './steady-member.js';
+import type { MemberOptions, Usage } from './steady-member.ts';
 
 const MAX_GROWTH = 1.3;
 const PROGRAM = 'steady-member.ts';

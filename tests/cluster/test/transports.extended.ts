@@ -6,7 +6,7 @@ import { openQuorum } from '@dsys/quorum/service';
 import * as raft from '@dsys/raft/service';
 import { MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
 import { afterAll, expect, test } from 'vitest';
-import { cleanups, IDS, messagePorts, NATS, type Network, nats, tcp, webSockets } from './networks.js';
+import { cleanups, IDS, messagePorts, NATS, type Network, nats, tcp, webSockets } from './networks.ts';
 
 const MIB = 2 ** 20;
 const COMMON = { name: 'shop', timeoutMs: 300_000 };

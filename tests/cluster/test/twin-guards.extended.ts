@@ -1,5 +1,5 @@
 /** The cells of the twin table that detect the known bugs in `mutants.ts`. Every CI run includes them. */
-import { testCells } from './twins/cell-tests.js';
+import { testCells } from './twins/cell-tests.ts';
 
 const GUARDS = [
   'a follower pauses',

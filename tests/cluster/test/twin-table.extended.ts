@@ -1,6 +1,6 @@
 /** The whole twin table. `DSYS_CELLS` limits it to that many cells, which `DSYS_SEED` selects. */
-import { testCells } from './twins/cell-tests.js';
-import { CELLS } from './twins/table.js';
+import { testCells } from './twins/cell-tests.ts';
+import { CELLS } from './twins/table.ts';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 1);
 const count = Number(process.env['DSYS_CELLS'] ?? CELLS.length);

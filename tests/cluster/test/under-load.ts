@@ -1,10 +1,10 @@
 /** Long runs shared by all protocols of `examples/advanced/lin-kv`. */
 import { below, seededRandom, split } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { FAULTS } from './faults.js';
-import type { Protocol } from './kv-cluster.js';
-import { clusterTest, quantile, underFaults, withCluster } from './kv-run.js';
-import { type Fault, runLinKv } from './lin-kv.js';
+import { FAULTS } from './faults.ts';
+import type { Protocol } from './kv-cluster.ts';
+import { clusterTest, quantile, underFaults, withCluster } from './kv-run.ts';
+import { type Fault, runLinKv } from './lin-kv.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const HOUR = 3_600_000;

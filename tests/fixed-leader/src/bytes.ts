@@ -1,7 +1,7 @@
 /** Encoding of messages and records: version 1 │ kind (index in the table) │ fields in order. */
 import * as c from '@dsys/codec';
 import { readIdentity, writeIdentity } from '@dsys/core';
-import type { LogRecord, Message } from './types.js';
+import type { LogRecord, Message } from './types.ts';
 
 type Field = readonly [write: (writer: c.ByteWriter, value: never) => void, read: c.Read<unknown>];
 type Fields = Readonly<Record<string, Field>>;

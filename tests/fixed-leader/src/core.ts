@@ -11,9 +11,9 @@
 import type { Command, CoreOf, Input, Protocol, Rename } from '@dsys/core';
 import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { decodeMessage, encodeMessage, encodeRecord } from './bytes.js';
-import { begin, type Follower, plain, replay, type State } from './state.js';
-import type { FixedLeaderWords, LogEntry, LogRecord, Message, Outputs, Snapshot } from './types.js';
+import { decodeMessage, encodeMessage, encodeRecord } from './bytes.ts';
+import { begin, type Follower, plain, replay, type State } from './state.ts';
+import type { FixedLeaderWords, LogEntry, LogRecord, Message, Outputs, Snapshot } from './types.ts';
 
 const HEARTBEAT_MS = 50;
 const TERM = 1;

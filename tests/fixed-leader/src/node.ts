@@ -1,8 +1,8 @@
 /** A fixed-leader node: the common `LogNode` API plus admin routes. */
 import { LogNode, type LogNodeOptions, type StartOptions, startLogDriver } from '@dsys/core/driver';
 import { jsonReply, probes, type Routes } from '@dsys/core/operator';
-import { type FixedLeaderCore, fixedLeader } from './core.js';
-import type { FixedLeaderOptions, FixedLeaderWords } from './types.js';
+import { type FixedLeaderCore, fixedLeader } from './core.ts';
+import type { FixedLeaderOptions, FixedLeaderWords } from './types.ts';
 
 export class FixedLeaderNode extends LogNode<FixedLeaderWords> {
   /** `bootstrap` for each node of a new log, `restart` for one that has run, `join` for a follower that has lost its disk. */

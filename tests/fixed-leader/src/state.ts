@@ -6,8 +6,8 @@ import { type Identity, isSameIdentity, type Recovery, type Ref, WrongDisk } fro
 import type { PeerProgress, Receiver, Sender, SnapshotState } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { decodeRecord } from './bytes.js';
-import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './types.js';
+import { decodeRecord } from './bytes.ts';
+import type { FixedLeaderOptions, LogEntry, LogRecord, Snapshot } from './types.ts';
 
 export type State = ReturnType<typeof begin>;
 

@@ -3,7 +3,7 @@ import { withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test, vi } from 'vitest';
-import { FixedLeaderNode } from '../src/node.js';
+import { FixedLeaderNode } from '../src/node.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

@@ -4,7 +4,7 @@ import { Cluster, NEEDS, until } from '@dsys/cluster';
 import { openClient } from '@dsys/core/clients';
 import { testWith } from '@dsys/machine-kit';
 import { expect } from 'vitest';
-import type { Given } from './program.js';
+import type { Given } from './program.ts';
 
 const PROGRAM = fileURLToPath(new URL('program.ts', import.meta.url));
 const bytesOf = (text: string) => new TextEncoder().encode(text);

@@ -8,7 +8,7 @@ import { listenerFor } from '@dsys/core/operator';
 import { withSessions } from '@dsys/core/sessions';
 import { openTcp } from '@dsys/transport/tcp';
 import { openLog } from '@dsys/wal/file';
-import { FixedLeaderNode } from '../src/node.js';
+import { FixedLeaderNode } from '../src/node.ts';
 
 /** How a process is started. */
 export interface Given {

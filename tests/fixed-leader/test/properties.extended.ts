@@ -1,9 +1,9 @@
 import { codecLaws } from '@dsys/codec/testing';
 import { protocolCases } from '@dsys/core/testing';
 import { describe, expect, test } from 'vitest';
-import { decodeMessage, encodeMessage } from '../src/bytes.js';
-import { fixedLeader } from '../src/core.js';
-import type { Message } from '../src/types.js';
+import { decodeMessage, encodeMessage } from '../src/bytes.ts';
+import { fixedLeader } from '../src/core.ts';
+import type { Message } from '../src/types.ts';
 
 const options = (nodes: readonly string[]) => ({ cluster: 'laws', nodes, leader: nodes[0]!, snapshotAfter: 5 });
 

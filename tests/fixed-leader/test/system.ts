@@ -6,9 +6,9 @@ import { below, type Entry } from '@dsys/core';
 import { decodeResult, encodeCommand, type SessionMachine, sessionMachine } from '@dsys/core/sessions';
 import { unwrapCore } from '@dsys/core/testing';
 import type { HistoryEvent, Judgement, Machine, Monitor, System, World } from '@dsys/sim';
-import type { FixedLeaderCore } from '../src/core.js';
-import { fixedLeader } from '../src/core.js';
-import type { FixedLeaderWords } from '../src/types.js';
+import type { FixedLeaderCore } from '../src/core.ts';
+import { fixedLeader } from '../src/core.ts';
+import type { FixedLeaderWords } from '../src/types.ts';
 
 export type Op =
   | { readonly f: 'write'; readonly key: number; readonly value: number }

@@ -3,10 +3,10 @@ import type { Protocol } from '@dsys/core';
 import { intercept } from '@dsys/core/testing';
 import { simulateSeeds, World } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import type { FixedLeaderCore } from '../src/core.js';
-import { fixedLeader } from '../src/core.js';
-import type { FixedLeaderWords } from '../src/types.js';
-import { judge, system } from './system.js';
+import type { FixedLeaderCore } from '../src/core.ts';
+import { fixedLeader } from '../src/core.ts';
+import type { FixedLeaderWords } from '../src/types.ts';
+import { judge, system } from './system.ts';
 
 test('all invariants hold in simulations with faults', () => {
   const size = { operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };

@@ -1,11 +1,11 @@
 /** `npm run bench -- growth`: prints the growth table, and exits with code 1 if a row exceeds its limit. */
 import { Bench } from '@dsys/bench-kit';
-import { measureRow } from '../src/measure.js';
-import { CHECKER_ROWS } from '../src/rows/checkers.js';
-import { KV_ROWS } from '../src/rows/kv.js';
-import { PLACEMENT_ROWS } from '../src/rows/placement.js';
-import { REPLICATION_ROWS } from '../src/rows/replication.js';
-import { SKETCH_ROWS } from '../src/rows/sketches.js';
+import { measureRow } from '../src/measure.ts';
+import { CHECKER_ROWS } from '../src/rows/checkers.ts';
+import { KV_ROWS } from '../src/rows/kv.ts';
+import { PLACEMENT_ROWS } from '../src/rows/placement.ts';
+import { REPLICATION_ROWS } from '../src/rows/replication.ts';
+import { SKETCH_ROWS } from '../src/rows/sketches.ts';
 
 const bench = new Bench('growth', { from: import.meta.url });
 const rows = [...SKETCH_ROWS, ...PLACEMENT_ROWS, ...CHECKER_ROWS, ...KV_ROWS, ...REPLICATION_ROWS].filter(

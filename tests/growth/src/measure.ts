@@ -1,7 +1,7 @@
 /** Measures a row in processor time, which depends little on other programs. */
 import { median } from '@dsys/bench-kit';
-import type { Row, SetUp, Subject } from './row.js';
-import { VirtualClock } from './virtual-clock.js';
+import type { Row, SetUp, Subject } from './row.ts';
+import { VirtualClock } from './virtual-clock.ts';
 
 const MAX_FACTOR = { flat: 3, linear: 30 } as const;
 /** An odd number, for the median. It discards the rounds in which the compiler or the garbage collector was busy. */

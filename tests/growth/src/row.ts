@@ -1,5 +1,5 @@
 /** The rows of the growth table, and helpers for their setup. */
-import type { VirtualClock } from './virtual-clock.js';
+import type { VirtualClock } from './virtual-clock.ts';
 
 /** An operation that is ready to be measured. */
 export interface Subject {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { measureRow } from '../src/measure.js';
-import type { Row, SetUp } from '../src/row.js';
+import { measureRow } from '../src/measure.ts';
+import type { Row, SetUp } from '../src/row.ts';
 
 let nowUs = 0;
 

@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url';
 import { type Cluster, cluster, type FaultContext, type NodeOptions, type RecordResult } from '@dsys/chaos';
 import { Bundles, ETCD, POSTGRES, type Program, pathOf, testWith } from '@dsys/machine-kit';
 import { test } from 'vitest';
-import { isolateEach, testReads } from '../../../examples/testing/kv-under-faults/reads.js';
-import { testLock } from '../../../examples/testing/paused-lock/scenario.js';
-import { startPostgres, testIsolation } from '../../../examples/testing/postgres-isolation/postgres.js';
-import { SERVER, testRedlock, testSentinel } from './chaos-valkey.js';
+import { isolateEach, testReads } from '../../../examples/testing/kv-under-faults/reads.ts';
+import { testLock } from '../../../examples/testing/paused-lock/scenario.ts';
+import { startPostgres, testIsolation } from '../../../examples/testing/postgres-isolation/postgres.ts';
+import { SERVER, testRedlock, testSentinel } from './chaos-valkey.ts';
 
 type Case = readonly [name: string, needs: Program, run: () => Promise<RecordResult>];
 

@@ -1,7 +1,7 @@
 /** The cases of `@dsys/chaos` whose result does not depend on timing. */
 import { expect } from 'vitest';
-import { CONTROLS, testCase } from './chaos-cases.js';
-import { SERVER, testRedlock, testSentinel } from './chaos-valkey.js';
+import { CONTROLS, testCase } from './chaos-cases.ts';
+import { SERVER, testRedlock, testSentinel } from './chaos-valkey.ts';
 
 // The tests of `examples` already run PostgreSQL at serializable, and the lock service.
 for (const [name, needs, run] of CONTROLS.filter(([title]) => !/at serializable|^a lock/.test(title)))

@@ -2,7 +2,7 @@
 import { loadavg } from 'node:os';
 import type { RecordResult } from '@dsys/chaos';
 import { expect } from 'vitest';
-import { ANOMALIES, CONTROLS, testCase } from './chaos-cases.js';
+import { ANOMALIES, CONTROLS, testCase } from './chaos-cases.ts';
 
 const RUNS = Math.ceil(10 * Number(process.env['DSYS_SCALE']));
 const TIMEOUT_MS = RUNS * 180_000;

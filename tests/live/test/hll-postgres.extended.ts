@@ -1,7 +1,7 @@
 import { boolean, integer, PostgresHyperLogLog, type PostgresParameters, smallint } from '@dsys/hll/postgres';
 import { describeWith, POSTGRES, POSTGRES_HLL, pathOf } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PostgresCluster } from './postgres-cluster.js';
+import { PostgresCluster } from './postgres-cluster.ts';
 
 const keys = (from: number, to: number): string[] => Array.from({ length: to - from }, (_, i) => `visitor:${from + i}`);
 const of = (elements: readonly string[], parameters: Partial<PostgresParameters> = {}): PostgresHyperLogLog => {

@@ -1,7 +1,7 @@
 import { RedisHyperLogLog } from '@dsys/hll/redis';
 import { describeWith, pathOf, REDIS } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { RedisServer } from './redis-server.js';
+import { RedisServer } from './redis-server.ts';
 
 const keys = (from: number, to: number): string[] => Array.from({ length: to - from }, (_, i) => `visitor:${from + i}`);
 const of = (elements: readonly string[]): RedisHyperLogLog => {

@@ -7,8 +7,8 @@ import { newFolder, POSTGRES, pathOf, REDIS } from '@dsys/machine-kit';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 import { Client, Pool as Connections } from 'undici';
-import { PostgresCluster } from './postgres-cluster.js';
-import { RedisServer } from './redis-server.js';
+import { PostgresCluster } from './postgres-cluster.ts';
+import { RedisServer } from './redis-server.ts';
 
 export const TENANTS = Array.from({ length: 64 }, (_, i) => `tenant-${i}`);
 export const profileOf = (tenant: string) => `profile of ${tenant}`;

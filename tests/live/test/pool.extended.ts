@@ -8,8 +8,8 @@ import { openPool } from '@dsys/hashring/pool';
 import { describeWith, POSTGRES, PS, REDIS } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, beforeAll, type ExpectStatic, test } from 'vitest';
-import { type Backend, http, postgres, profileOf, redis, type Server, TENANTS } from './pool-backends.js';
-import { TcpProxy } from './tcp-proxy.js';
+import { type Backend, http, postgres, profileOf, redis, type Server, TENANTS } from './pool-backends.ts';
+import { TcpProxy } from './tcp-proxy.ts';
 
 const BACKENDS = Object.entries({ Redis: redis, PostgreSQL: postgres, HTTP: http }) as [string, Backend<unknown>][];
 const IDS = ['paused', 'killed', 'half-open', 'late'];

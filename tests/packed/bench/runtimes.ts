@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { bundleProgram, ENGINES } from '../test/engines.js';
+import { bundleProgram, ENGINES } from '../test/engines.ts';
 
 const { values: flags } = parseArgs({
   options: { baseline: { type: 'string' }, only: { type: 'string', default: '' }, quick: { type: 'boolean' } },

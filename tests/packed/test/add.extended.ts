@@ -13,8 +13,8 @@ import {
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { program } from '../../../scripts/check/program.js';
-import { miniatureClone } from './miniature-clone.js';
+import { program } from '../../../scripts/check/program.ts';
+import { miniatureClone } from './miniature-clone.ts';
 
 /** Creates a clone, and a project with these manifests by folder. */
 function setUp(manifests: Readonly<Record<string, object | string>>) {

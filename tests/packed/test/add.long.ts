@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { extract, outputMismatches } from '../../../scripts/check/snippets/extract.js';
-import { miniatureClone } from './miniature-clone.js';
-import { installTool, RUNTIMES, succeed } from './tools.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { extract, outputMismatches } from '../../../scripts/check/snippets/extract.ts';
+import { miniatureClone } from './miniature-clone.ts';
+import { installTool, RUNTIMES, succeed } from './tools.ts';
 
 const ADD = join(ROOT, 'scripts/add.mjs');
 const folder = mkdtempSync(join(tmpdir(), 'dsys-add-test-'));

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { ROOT } from '../../../scripts/check/program.js';
-import { INSTANCES } from './instances.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { INSTANCES } from './instances.ts';
 
 export interface Parameter {
   readonly name: string;

@@ -5,10 +5,10 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { describeWith, newFolder, REDIS } from '@dsys/machine-kit';
 import { beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { published, readMembers } from '../../../scripts/check/workspace.js';
-import { pack } from '../../../scripts/pack.js';
-import { install } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { published, readMembers } from '../../../scripts/check/workspace.ts';
+import { pack } from '../../../scripts/pack.ts';
+import { install } from './consumer.ts';
 
 /** Set `DSYS_RUNS=20` to measure the detection rate. */
 const RUNS = Number(process.env['DSYS_RUNS'] ?? 1);

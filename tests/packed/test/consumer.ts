@@ -1,9 +1,9 @@
 /** Empty projects outside the checkout, into which tarballs are installed as a user would install packages. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Ended, inParallel, program, ROOT } from '../../../scripts/check/program.js';
-import type { Member } from '../../../scripts/check/workspace.js';
-import { pack } from '../../../scripts/pack.js';
+import { type Ended, inParallel, program, ROOT } from '../../../scripts/check/program.ts';
+import type { Member } from '../../../scripts/check/workspace.ts';
+import { pack } from '../../../scripts/pack.ts';
 
 export interface Project {
   readonly folder: string;

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HERE, newFolder, openBrowser } from '@dsys/machine-kit';
 import { build } from 'esbuild';
-import { installTool, RUNTIMES, succeed } from './tools.js';
+import { installTool, RUNTIMES, succeed } from './tools.ts';
 
 /** Runs the output of `bundleProgram`, and returns the result of its `main`. */
 export type Engine = (bundle: string) => Promise<unknown>;

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { codeExports, published, readMembers } from '../../../scripts/check/workspace.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { codeExports, published, readMembers } from '../../../scripts/check/workspace.ts';
 
 type ErrorClass = new () => Error;
 type Exports = Record<string, Record<string, unknown>>;

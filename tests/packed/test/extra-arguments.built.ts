@@ -17,7 +17,7 @@ import * as leanHll from '@dsys/hll/lean';
 import * as postgres from '@dsys/hll/postgres';
 import * as redis from '@dsys/hll/redis';
 import { describe, expect, test } from 'vitest';
-import { INSTANCES } from './instances.js';
+import { INSTANCES } from './instances.ts';
 
 const MODULES = [
   ...[hashring, leanRing, compat, bloom, leanBloom, guava, redisBloom, cms, leanCms, cmsDataSketches, cmsRedisBloom],

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
-import { codeExports, listFiles, published, readMembers } from '../../../scripts/check/workspace.js';
-import { importAll } from './programs.js';
+import { type Ended, program, ROOT } from '../../../scripts/check/program.ts';
+import { codeExports, listFiles, published, readMembers } from '../../../scripts/check/workspace.ts';
+import { importAll } from './programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-git-url-'));
 const repository = join(folder, 'repository');

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Ended, program } from '../../../scripts/check/program.js';
-import { install, type Project } from './consumer.js';
-import { BROWSER, bundleEntry, importAll, requireAll } from './programs.js';
+import { type Ended, program } from '../../../scripts/check/program.ts';
+import { install, type Project } from './consumer.ts';
+import { BROWSER, bundleEntry, importAll, requireAll } from './programs.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'dsys-harness-'));
 let project: Project;

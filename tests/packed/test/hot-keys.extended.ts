@@ -3,7 +3,7 @@
  * output, it has crashed.
  */
 import { expect, test } from 'vitest';
-import { succeed } from './tools.js';
+import { succeed } from './tools.ts';
 
 const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 1);
 const SEEDS = Array.from({ length: 10 }, (_, i) => FIRST_SEED + i);

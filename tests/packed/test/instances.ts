@@ -12,7 +12,7 @@ import type * as HllDataSketches from '@dsys/hll/datasketches';
 import type * as Postgres from '@dsys/hll/postgres';
 import type * as Redis from '@dsys/hll/redis';
 import type * as Wal from '@dsys/wal';
-import { NODES } from './nodes.js';
+import { NODES } from './nodes.ts';
 
 const items = { expected: 100, falsePositiveRate: 0.01 };
 const shape = { width: 64, depth: 3 };

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { codeExports, published, readMembers } from '../../../scripts/check/workspace.js';
-import { install, type Project, packAll } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { codeExports, published, readMembers } from '../../../scripts/check/workspace.ts';
+import { install, type Project, packAll } from './consumer.ts';
 
 const JEST_VERSION = '30.5.2';
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '../../../scripts/check/program.js';
+import { ROOT } from '../../../scripts/check/program.ts';
 
 /** Stands in for `run.mjs tarballs FOLDER NAME …`. */
 const COPY_TARBALLS = `

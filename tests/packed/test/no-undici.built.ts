@@ -1,6 +1,6 @@
 /** An ES import of `node:http` reads its `WebSocket` getter, which loads undici: about 20 ms and 5 MB per process. */
 import { expect, test } from 'vitest';
-import { succeed } from './tools.js';
+import { succeed } from './tools.ts';
 
 async function loadsUndici(specifiers: string[]) {
   const program = `

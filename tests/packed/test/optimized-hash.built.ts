@@ -1,6 +1,6 @@
 /** V8 has miscompiled functions that take strings, bytes and numbers, so this test runs ours as optimized code. */
 import { expect, test } from 'vitest';
-import { succeed } from './tools.js';
+import { succeed } from './tools.ts';
 
 /** V8's intrinsics compile the function at a fixed point, so the result does not depend on timing. */
 const PROGRAM = `

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { ROOT } from '../../../scripts/check/program.js';
+import { ROOT } from '../../../scripts/check/program.ts';
 
 export const PACKAGES = readdirSync(join(ROOT, 'packages')).sort();
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import type { Project, Wanted } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import type { Project, Wanted } from './consumer.ts';
 
 const README = readFileSync(join(ROOT, 'packages/pbft/README.md'), 'utf8');
 

@@ -1,7 +1,7 @@
 /** What `console.log` prints for each sketch and placement strategy. */
 import { inspect } from 'node:util';
 import { expect, test } from 'vitest';
-import { PLACEMENTS, SKETCHES } from './structures.js';
+import { PLACEMENTS, SKETCHES } from './structures.ts';
 
 test.each(Object.entries({ ...SKETCHES, ...PLACEMENTS }))('%s prints a few lines under its name', (name, create) => {
   const text = inspect(create());

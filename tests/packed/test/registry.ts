@@ -10,7 +10,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { vi } from 'vitest';
-import { installTool } from './tools.js';
+import { installTool } from './tools.ts';
 
 /** Listens on a free loopback port, and returns `host:port`. */
 export async function listen(server: Server): Promise<string> {

@@ -9,12 +9,12 @@ import { createServer } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { HERE, newFolder } from '@dsys/machine-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { codeExports, listFiles, published, readMembers } from '../../../scripts/check/workspace.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { codeExports, listFiles, published, readMembers } from '../../../scripts/check/workspace.ts';
 import { toolEnvironment } from '../../../scripts/spawn.mjs';
-import { importAll } from './programs.js';
-import { listen, startRegistry } from './registry.js';
-import { succeed } from './tools.js';
+import { importAll } from './programs.ts';
+import { listen, startRegistry } from './registry.ts';
+import { succeed } from './tools.ts';
 
 const REPOSITORY = 'example/packages';
 const members = published(readMembers(ROOT));

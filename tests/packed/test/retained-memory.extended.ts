@@ -6,7 +6,7 @@ import { BinaryFuseFilter } from '@dsys/bloom';
 import { Maglev, Rendezvous, Ring } from '@dsys/hashring';
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { PLACEMENTS, SKETCHES } from './structures.js';
+import { PLACEMENTS, SKETCHES } from './structures.ts';
 
 // A background compilation holds the variables of its closure, for a time that depends on the machine's load.
 setFlagsFromString('--no-turbofan --no-maglev');

@@ -3,7 +3,7 @@ import { mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HERE, newFolder } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { installTool, RUNTIMES, succeed } from './tools.js';
+import { installTool, RUNTIMES, succeed } from './tools.ts';
 
 const PORTS = `
 import { once } from 'node:events';

@@ -7,8 +7,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import type { Project, Wanted } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import type { Project, Wanted } from './consumer.ts';
 
 const { version } = createRequire(import.meta.url)('vitest/package.json') as { version: string };
 

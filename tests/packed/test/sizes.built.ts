@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import { describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import type { Manifest } from '../../../scripts/check/workspace.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import type { Manifest } from '../../../scripts/check/workspace.ts';
 
 /** Classes that only a member needs. */
 const MEMBER_CLASSES = ['Driver', 'Executor', 'Member', 'Port'];

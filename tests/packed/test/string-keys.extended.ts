@@ -1,7 +1,7 @@
 /** Each runtime reads strings in its own way. Hashes, owners and stored sketches must be those of Node.js. */
 import { CHROMIUM, testWith } from '@dsys/machine-kit';
 import { beforeAll, expect, test } from 'vitest';
-import { bundleProgram, ENGINES } from './engines.js';
+import { bundleProgram, ENGINES } from './engines.ts';
 
 const PROGRAM = `
 import { BloomFilter } from '@dsys/bloom';

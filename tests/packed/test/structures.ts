@@ -12,7 +12,7 @@ import * as hll from '@dsys/hll';
 import { DataSketchesHyperLogLog } from '@dsys/hll/datasketches';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { INSTANCES } from './instances.js';
+import { INSTANCES } from './instances.ts';
 
 const fromExports = (exports: object) =>
   Object.fromEntries(

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { published, readMembers } from '../../../scripts/check/workspace.js';
-import { pack } from '../../../scripts/pack.js';
-import { install } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { published, readMembers } from '../../../scripts/check/workspace.ts';
+import { pack } from '../../../scripts/pack.ts';
+import { install } from './consumer.ts';
 
 test('@dsys/hashring places a key in a project that installed its tarball', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'dsys-tarball-'));

@@ -1,6 +1,6 @@
 /** Programs that only the long tests need. They are installed on demand, to keep them out of the workspace's install. */
 import { mkdirSync } from 'node:fs';
-import { type ProgramOptions, program } from '../../../scripts/check/program.js';
+import { type ProgramOptions, program } from '../../../scripts/check/program.ts';
 
 /** Runs a program and returns its stdout. Throws with its output if it fails. */
 export async function succeed(command: string, args: readonly string[], options: ProgramOptions): Promise<string> {

@@ -3,9 +3,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HERE, newFolder } from '@dsys/machine-kit';
 import { beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { codeExports, published, readMembers } from '../../../scripts/check/workspace.js';
-import { install, type Project, packAll } from './consumer.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { codeExports, published, readMembers } from '../../../scripts/check/workspace.ts';
+import { install, type Project, packAll } from './consumer.ts';
 
 const guide = readFileSync(join(ROOT, 'apps/docs/guide/installing.md'), 'utf8');
 const [, oldest] = /The types need TypeScript (\d+\.\d+) or later/.exec(guide)!;

@@ -6,8 +6,8 @@
  *     npx vitest run --project extended unknown-options -t '@dsys/raft'
  */
 import { describe, expect, test } from 'vitest';
-import { optionTakers, PACKAGES } from './option-takers.js';
-import type { Rows } from './unknown-options/rows.js';
+import { optionTakers, PACKAGES } from './option-takers.ts';
+import type { Rows } from './unknown-options/rows.ts';
 
 /** Their options decide where keys go or how large a sketch is, so the error must warn against a careless correction. */
 const STRUCTURES = ['hashring', 'bloom', 'cms', 'hll'];

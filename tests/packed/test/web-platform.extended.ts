@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HERE, newFolder } from '@dsys/machine-kit';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { installTool, RUNTIMES, succeed } from './tools.js';
+import { installTool, RUNTIMES, succeed } from './tools.ts';
 
 const cwd = newFolder('dsys-web-');
 symlinkSync(join(import.meta.dirname, '../node_modules'), join(cwd, 'node_modules'), 'junction');

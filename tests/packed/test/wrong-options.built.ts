@@ -10,7 +10,7 @@ import { openTcp } from '@dsys/transport/tcp';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { stateMachine } from './nodes.js';
+import { stateMachine } from './nodes.ts';
 
 const VALUES = [null, true, 'x', 7, 2n, {}, [], Symbol('x'), () => 1];
 const transport = (): WatchedTransport => memoryNetwork().join('n1');

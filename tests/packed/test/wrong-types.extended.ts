@@ -3,9 +3,9 @@
  * error with a `code`, unless the parameter accepts the value. A call that hangs fails by timeout.
  */
 import { expect, test } from 'vitest';
-import { type Call, callsOf, type Parameter } from './calls.js';
-import { GOOD_IN_LIBRARIES, isTried } from './libraries.js';
-import { isRight, isUnchecked, PARTS } from './nodes.js';
+import { type Call, callsOf, type Parameter } from './calls.ts';
+import { GOOD_IN_LIBRARIES, isTried } from './libraries.ts';
+import { isRight, isUnchecked, PARTS } from './nodes.ts';
 
 /** Valid values for the other arguments. The first pattern that matches the parameter's type is used. */
 const GOOD: readonly (readonly [type: RegExp, value: unknown])[] = [

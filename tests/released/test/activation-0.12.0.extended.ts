@@ -2,9 +2,9 @@
 
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis } from './apis.js';
-import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
+import { freeAddresses } from './addresses.ts';
+import { apis } from './apis.ts';
+import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const FIRST = { state: { count: 0, cache: ['x'] }, commands: { add: (state) => ++state.count } };

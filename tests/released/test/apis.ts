@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
-import * as current from './api.js';
-import { readCompressed } from './archive.js';
-import { BUNDLE_FILE } from './releases.js';
+import * as current from './api.ts';
+import { readCompressed } from './archive.ts';
+import { BUNDLE_FILE } from './releases.ts';
 
 export type Api = typeof current;
 export type Version = 'released' | 'current';

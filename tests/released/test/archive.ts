@@ -8,8 +8,8 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import { UPGRADE_STEPS } from './intended-breaks.js';
-import { dataFolderOf, PROGRAMS_FILE, type Release, UNPACKED } from './releases.js';
+import { UPGRADE_STEPS } from './intended-breaks.ts';
+import { dataFolderOf, PROGRAMS_FILE, type Release, UNPACKED } from './releases.ts';
 
 /** The contents of files, by their relative path with forward slashes. */
 type Files = ReadonlyMap<string, Buffer>;

@@ -4,9 +4,9 @@ import type { ClientRequest } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { apis, type Version } from './apis.js';
-import { bytes, text } from './clusters-0.0.0-beta.js';
-import { listMachine } from './upgrade-protocols.js';
+import { apis, type Version } from './apis.ts';
+import { bytes, text } from './clusters-0.0.0-beta.ts';
+import { listMachine } from './upgrade-protocols.ts';
 
 const opened: { close(): unknown }[] = [];
 afterEach(async () => {

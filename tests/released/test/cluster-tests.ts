@@ -7,14 +7,14 @@ import { openKv } from '@dsys/kv';
 import { openQuorum } from '@dsys/quorum/service';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { expect, test } from 'vitest';
-import { connectToPbft, replicateOnPbft } from './api.js';
-import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { contentsOf, ledgerWith, type Protocol, QUORUM_STORE, REPLICATE, toJson } from './clusters-0.1.0.js';
-import { LISTS } from './clusters-0.4.0.js';
-import { keysAndLeases } from './clusters-0.5.0.js';
-import { FORMAT_LEVEL, MIN_FORMAT_LEVEL, PBFT_VERSION } from './levels.js';
-import type { ReleasedData } from './released-data.js';
-import { type Kind, NAMES, PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
+import { connectToPbft, replicateOnPbft } from './api.ts';
+import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { contentsOf, ledgerWith, type Protocol, QUORUM_STORE, REPLICATE, toJson } from './clusters-0.1.0.ts';
+import { LISTS } from './clusters-0.4.0.ts';
+import { keysAndLeases } from './clusters-0.5.0.ts';
+import { FORMAT_LEVEL, MIN_FORMAT_LEVEL, PBFT_VERSION } from './levels.ts';
+import type { ReleasedData } from './released-data.ts';
+import { type Kind, NAMES, PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.ts';
 
 const CHECKS: Readonly<Record<Kind, (data: ReleasedData, contents: never) => Promise<void>>> = {
   raft: (data, contents) => checkService(data, contents, 'raft'),

@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KvMember } from '@dsys/kv';
-import * as api from './api.js';
-import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
+import * as api from './api.ts';
+import { FOUR, THREE, until } from './clusters-0.0.0-beta.ts';
 import {
   addressesOf,
   contentsOf,
@@ -15,13 +15,13 @@ import {
   REPLICATE,
   toJson,
   valueOfEveryType,
-} from './clusters-0.1.0.js';
-import { LISTS, TTL_SECONDS } from './clusters-0.4.0.js';
-import { keysAndLeases } from './clusters-0.5.0.js';
-import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
-import { RELEASED_PBFT_VERSION } from './releases.js';
-import { type Kind, NAMES, type PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.js';
-import { closeAll, initPbft } from './writer-steps.js';
+} from './clusters-0.1.0.ts';
+import { LISTS, TTL_SECONDS } from './clusters-0.4.0.ts';
+import { keysAndLeases } from './clusters-0.5.0.ts';
+import { copySample, folder, optionsOf, record, removeSample } from './data-writer.ts';
+import { RELEASED_PBFT_VERSION } from './releases.ts';
+import { type Kind, NAMES, type PBFT_LIST, pbftMemberOf, SHARDS_OF_THREE } from './standard-clusters.ts';
+import { closeAll, initPbft } from './writer-steps.ts';
 
 type LogMember = Pick<KvMember, 'id' | 'node' | 'close'>;
 

@@ -8,8 +8,8 @@ import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import type { CommandContext } from '@dsys/raft/service';
 import { openLog } from '@dsys/wal/file';
-import { replicateOnPaxos, replicateOnRaft } from './api.js';
-import { text } from './clusters-0.0.0-beta.js';
+import { replicateOnPaxos, replicateOnRaft } from './api.ts';
+import { text } from './clusters-0.0.0-beta.ts';
 
 /** Segments are preallocated. This size is small but fits the largest command with the default limits. */
 export const SEGMENT_BYTES = 2 << 20;

@@ -1,8 +1,8 @@
 /** The applications of the samples that are new in `vectors/0.12.0/data`. */
 import { defineService } from '@dsys/raft/service';
-import * as current from './api.js';
-import { bytes, text } from './clusters-0.0.0-beta.js';
-import { toJson } from './clusters-0.1.0.js';
+import * as current from './api.ts';
+import { bytes, text } from './clusters-0.0.0-beta.ts';
+import { toJson } from './clusters-0.1.0.ts';
 
 /** A registered class of the application's own. */
 export class Tally {

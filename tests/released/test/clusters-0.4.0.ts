@@ -1,7 +1,7 @@
 /** The applications and configurations of the clusters in `vectors/0.4.0/data`. */
 import type { KvMember } from '@dsys/kv';
 import { defineService } from '@dsys/raft/service';
-import { addressesOf, keysAt, type Ledger, ledgerWith } from './clusters-0.1.0.js';
+import { addressesOf, keysAt, type Ledger, ledgerWith } from './clusters-0.1.0.ts';
 
 /** A migration that is skipped, repeated or replayed at another index gives a different state. */
 function migrate(old: Ledger): Ledger {

@@ -6,8 +6,8 @@ import type { KvMember } from '@dsys/kv';
 import { defineService as definePbftService } from '@dsys/pbft/service';
 import { type CommandContext, defineService } from '@dsys/raft/service';
 import { defineSharded } from '@dsys/raft/shards';
-import { keysAt, toJson } from './clusters-0.1.0.js';
-import { LISTS } from './clusters-0.4.0.js';
+import { keysAt, toJson } from './clusters-0.1.0.ts';
+import { LISTS } from './clusters-0.4.0.ts';
 
 interface Visit {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The applications and configurations of the clusters in `vectors/0.6.0/data`. */
 import { defineService } from '@dsys/raft/service';
-import { valueOfEveryType } from './clusters-0.1.0.js';
+import { valueOfEveryType } from './clusters-0.1.0.ts';
 
 interface Shop {
   total: number;

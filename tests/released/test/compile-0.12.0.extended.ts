@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { unpackPrograms } from './archive.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { unpackPrograms } from './archive.ts';
 
 test('all TypeScript programs of the latest release compile', async () => {
   unpackPrograms();

@@ -8,8 +8,8 @@ import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { extractCluster } from './archive.js';
-import { decode, encode, Store } from './json-store.js';
+import { extractCluster } from './archive.ts';
+import { decode, encode, Store } from './json-store.ts';
 
 let folder: string;
 beforeEach(async () => {

@@ -14,7 +14,7 @@ import { type MemoryNetwork, memoryNetwork, type Transport } from '@dsys/transpo
 import type { Storage } from '@dsys/wal';
 import { openLog } from '@dsys/wal/file';
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from 'vitest';
-import { extractCluster, frozenBackup } from './archive.js';
+import { extractCluster, frozenBackup } from './archive.ts';
 import {
   bytes,
   CLIENT_KEYS,
@@ -31,8 +31,8 @@ import {
   THREE,
   text,
   until,
-} from './clusters-0.0.0-beta.js';
-import { decode, encode, Store } from './json-store.js';
+} from './clusters-0.0.0-beta.ts';
+import { decode, encode, Store } from './json-store.ts';
 
 /** The members that start: all three, or a majority. */
 const RUNNING = [[THREE], [THREE.slice(1)]];

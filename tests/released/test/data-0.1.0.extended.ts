@@ -11,7 +11,7 @@ import { restoreStore } from '@dsys/quorum/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { describe, expect, test } from 'vitest';
-import { openKv, openQuorum } from './api.js';
+import { openKv, openQuorum } from './api.ts';
 import {
   CLIENT_KEYS,
   FOUR,
@@ -21,7 +21,7 @@ import {
   replicaKey,
   THREE,
   until,
-} from './clusters-0.0.0-beta.js';
+} from './clusters-0.0.0-beta.ts';
 import {
   ADDED_CLIENT_KEY,
   addressOf,
@@ -37,10 +37,10 @@ import {
   restoreService,
   SEGMENT_BYTES,
   toJson,
-} from './clusters-0.1.0.js';
-import { JOB_PERIOD_MS } from './clusters-0.4.0.js';
-import { decode, encode, Store } from './json-store.js';
-import { useReleasedData } from './released-data.js';
+} from './clusters-0.1.0.ts';
+import { JOB_PERIOD_MS } from './clusters-0.4.0.ts';
+import { decode, encode, Store } from './json-store.ts';
+import { useReleasedData } from './released-data.ts';
 
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.1.0');
 

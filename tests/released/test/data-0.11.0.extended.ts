@@ -1,7 +1,7 @@
 /** The current code reads exactly what release 0.11.0 read from its directories, and continues to write. */
 import { describe } from 'vitest';
-import { testData } from './data-tests-0.8.0.js';
-import { testSafetyMark } from './safety-mark-tests.js';
+import { testData } from './data-tests-0.8.0.ts';
+import { testSafetyMark } from './safety-mark-tests.ts';
 
 describe('the samples of 0.8.0', () => testData('0.11.0'));
 

@@ -1,18 +1,18 @@
 /** The current code reads exactly what release 0.12.0 read from its directories, backups and runs, and continues to write. */
 import { parseRun, replayService } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { connectToPbft, replicateOnPbft } from './api.js';
-import { frozenFile } from './archive.js';
-import { testClusters } from './cluster-tests.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
-import { HOLDS, REGISTER } from './clusters-0.12.0.js';
-import { testData } from './data-tests-0.8.0.js';
-import { testEdgeCases } from './edge-case-tests.js';
-import { useReleasedData } from './released-data.js';
-import { pbftClusterIn } from './released-pbft.js';
-import { testSafetyMark } from './safety-mark-tests.js';
-import { KINDS, NAMES, PBFT_LIST, pbftMemberOf } from './standard-clusters.js';
+import { connectToPbft, replicateOnPbft } from './api.ts';
+import { frozenFile } from './archive.ts';
+import { testClusters } from './cluster-tests.ts';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.ts';
+import { HOLDS, REGISTER } from './clusters-0.12.0.ts';
+import { testData } from './data-tests-0.8.0.ts';
+import { testEdgeCases } from './edge-case-tests.ts';
+import { useReleasedData } from './released-data.ts';
+import { pbftClusterIn } from './released-pbft.ts';
+import { testSafetyMark } from './safety-mark-tests.ts';
+import { KINDS, NAMES, PBFT_LIST, pbftMemberOf } from './standard-clusters.ts';
 
 describe('a cluster of each kind', () => {
   const data = useReleasedData('0.12.0');

@@ -3,8 +3,8 @@
 import { type KvMember, openKv, type Run, restoreKv } from '@dsys/kv';
 import { connectSharded, defineSharded, replicateShard } from '@dsys/raft/shards';
 import { describe, expect, test } from 'vitest';
-import { NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.js';
-import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService, toJson } from './clusters-0.1.0.js';
+import { NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.ts';
+import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService, toJson } from './clusters-0.1.0.ts';
 import {
   IDLE_SECONDS,
   JOB_OPTIONS,
@@ -16,10 +16,10 @@ import {
   SHARD_IDS,
   SHARDS,
   TTL_SECONDS,
-} from './clusters-0.4.0.js';
-import { FORMAT_LEVEL } from './levels.js';
-import { useReleasedData } from './released-data.js';
-import { answersOf, SKETCHES } from './sketches-0.4.0.js';
+} from './clusters-0.4.0.ts';
+import { FORMAT_LEVEL } from './levels.ts';
+import { useReleasedData } from './released-data.ts';
+import { answersOf, SKETCHES } from './sketches-0.4.0.ts';
 
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = useReleasedData('0.4.0');
 

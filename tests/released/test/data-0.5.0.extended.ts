@@ -7,9 +7,9 @@ import * as pbft from '@dsys/pbft/service';
 import { replayData } from '@dsys/raft/service';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
 import { describe, expect, test } from 'vitest';
-import { must, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
-import { SHARD_IDS, SHARDS, TTL_SECONDS } from './clusters-0.4.0.js';
+import { must, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { addressOf, type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.ts';
+import { SHARD_IDS, SHARDS, TTL_SECONDS } from './clusters-0.4.0.ts';
 import {
   CLOCKED_IDLE_SECONDS,
   editedVisit,
@@ -21,9 +21,9 @@ import {
   RESULT_BYTES,
   VISITS_1,
   VISITS_2,
-} from './clusters-0.5.0.js';
-import { useReleasedData } from './released-data.js';
-import { pbftClusterIn } from './released-pbft.js';
+} from './clusters-0.5.0.ts';
+import { useReleasedData } from './released-data.ts';
+import { pbftClusterIn } from './released-pbft.ts';
 
 const data = useReleasedData('0.5.0');
 const { backup, closedLater, dirOf, optionsOf, recorded, takeErrors, unpackCluster } = data;

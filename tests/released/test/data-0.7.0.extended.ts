@@ -1,8 +1,8 @@
 /** The current code reads exactly what release 0.7.0 read from its directories and backups, and continues to write. */
-import { testSamples } from './data-tests-0.6.0.js';
-import { useReleasedData } from './released-data.js';
-import { TWO_STATEMENTS } from './sqlite-example.js';
-import { testSqlite } from './sqlite-tests.js';
+import { testSamples } from './data-tests-0.6.0.ts';
+import { useReleasedData } from './released-data.ts';
+import { TWO_STATEMENTS } from './sqlite-example.ts';
+import { testSqlite } from './sqlite-tests.ts';
 
 const data = useReleasedData('0.7.0');
 

@@ -1,8 +1,8 @@
 /** Every kind of cluster of the earlier releases opens while a member is down. */
 import { describe } from 'vitest';
-import { testClusters } from './cluster-tests.js';
-import { useReleasedData } from './released-data.js';
-import { KINDS } from './standard-clusters.js';
+import { testClusters } from './cluster-tests.ts';
+import { useReleasedData } from './released-data.ts';
+import { KINDS } from './standard-clusters.ts';
 
 describe('0.1.0', () => testClusters(useReleasedData('0.1.0'), ['raft', 'paxos', 'kv', 'quorum']));
 

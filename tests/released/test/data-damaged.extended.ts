@@ -2,13 +2,13 @@
 
 import { replayData } from '@dsys/raft/service';
 import { describe, expect, test } from 'vitest';
-import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS, type Protocol, REPLICATE, valueOfEveryType } from './clusters-0.1.0.js';
-import { LIST, upTo } from './clusters-0.8.0.js';
-import { keeperWith, LINKED_LIST, type Link, PLAN, SHOP, signUpsWith } from './damaged-clusters.js';
-import { MIN_FORMAT_LEVEL } from './levels.js';
-import { type ReleasedData, useReleasedData } from './released-data.js';
-import { NAMES } from './standard-clusters.js';
+import { FOUR, THREE, until } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS, type Protocol, REPLICATE, valueOfEveryType } from './clusters-0.1.0.ts';
+import { LIST, upTo } from './clusters-0.8.0.ts';
+import { keeperWith, LINKED_LIST, type Link, PLAN, SHOP, signUpsWith } from './damaged-clusters.ts';
+import { MIN_FORMAT_LEVEL } from './levels.ts';
+import { type ReleasedData, useReleasedData } from './released-data.ts';
+import { NAMES } from './standard-clusters.ts';
 
 /** Returns a function that starts a member of three with this application. */
 const starterOf =

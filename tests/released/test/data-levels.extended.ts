@@ -1,13 +1,13 @@
 /** Clusters that `maxFormatLevel` held at an old format level in release 0.11.10 rise once a majority runs. */
 
 import { describe, expect, test } from 'vitest';
-import { testClusters } from './cluster-tests.js';
-import { THREE, until } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.js';
-import { LEDGER_2 } from './clusters-0.4.0.js';
-import { MIN_FORMAT_LEVEL } from './levels.js';
-import { useReleasedData } from './released-data.js';
-import { NAMES } from './standard-clusters.js';
+import { testClusters } from './cluster-tests.ts';
+import { THREE, until } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS, REPLICATE, toJson } from './clusters-0.1.0.ts';
+import { LEDGER_2 } from './clusters-0.4.0.ts';
+import { MIN_FORMAT_LEVEL } from './levels.ts';
+import { useReleasedData } from './released-data.ts';
+import { NAMES } from './standard-clusters.ts';
 
 const data = useReleasedData('0.11.10');
 const { closedLater, optionsOf, recorded, unpackCluster } = data;

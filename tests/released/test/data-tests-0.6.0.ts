@@ -3,11 +3,11 @@ import { openKv } from '@dsys/kv';
 import { distribute } from '@dsys/kv/distribute';
 import type { ClusterFile } from '@dsys/pbft/service';
 import { describe, expect, test } from 'vitest';
-import { THREE, until } from './clusters-0.0.0-beta.js';
-import { type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.js';
-import { GROUP_NAME, INVOICING_SHOP, instance, newOrder, ROOMS, shopWith } from './clusters-0.6.0.js';
-import type { ReleasedData } from './released-data.js';
-import { pbftClusterIn } from './released-pbft.js';
+import { THREE, until } from './clusters-0.0.0-beta.ts';
+import { type ClusterName, PROTOCOLS, REPLICATE, restoreService } from './clusters-0.1.0.ts';
+import { GROUP_NAME, INVOICING_SHOP, instance, newOrder, ROOMS, shopWith } from './clusters-0.6.0.ts';
+import type { ReleasedData } from './released-data.ts';
+import { pbftClusterIn } from './released-pbft.ts';
 
 const FORMS = ['log', 'snapshot'];
 /** The key under which the admin API finds a member's `compare`. */

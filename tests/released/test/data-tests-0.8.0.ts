@@ -1,14 +1,14 @@
 /** Tests of the samples that every release since 0.8.0 has written. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { replicateOnPaxos } from './api.js';
-import { unpackPrograms } from './archive.js';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { LIST, upTo } from './clusters-0.8.0.js';
-import { useReleasedData } from './released-data.js';
-import type { Release } from './releases.js';
-import { TAGGED_VALUES } from './sqlite-example.js';
-import { testSqlite } from './sqlite-tests.js';
+import { replicateOnPaxos } from './api.ts';
+import { unpackPrograms } from './archive.ts';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { LIST, upTo } from './clusters-0.8.0.ts';
+import { useReleasedData } from './released-data.ts';
+import type { Release } from './releases.ts';
+import { TAGGED_VALUES } from './sqlite-example.ts';
+import { testSqlite } from './sqlite-tests.ts';
 
 export function testData(release: Release): void {
   const data = useReleasedData(release);

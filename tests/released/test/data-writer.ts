@@ -2,8 +2,8 @@
 import { cpSync, rmSync, statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openLog } from './api.js';
-import { type ClusterName, SEGMENT_BYTES } from './clusters-0.1.0.js';
+import { openLog } from './api.ts';
+import { type ClusterName, SEGMENT_BYTES } from './clusters-0.1.0.ts';
 
 export const folder = process.argv[2]!;
 

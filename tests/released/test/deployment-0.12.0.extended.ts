@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Bundles, newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { program } from '../../../scripts/check/program.js';
-import { freeAddresses } from './addresses.js';
-import { unpackPrograms } from './archive.js';
-import { until } from './clusters-0.0.0-beta.js';
+import { program } from '../../../scripts/check/program.ts';
+import { freeAddresses } from './addresses.ts';
+import { unpackPrograms } from './archive.ts';
+import { until } from './clusters-0.0.0-beta.ts';
 
 test("the deployment example's member serves its client, and stops cleanly", async () => {
   const root = join(unpackPrograms(), 'examples/services/deployment');

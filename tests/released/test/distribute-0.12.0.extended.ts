@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cluster } from '@dsys/chaos';
 import { ETCD, pathOf, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
+import { apis, type Version } from './apis.ts';
+import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
 
 const ITEMS = Array.from({ length: 16 }, (_, i) => `tenant-${i}`);
 

@@ -2,13 +2,13 @@
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, test } from 'vitest';
-import { connectToPbft, replicateOnPbft } from './api.js';
-import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS, REPLICATE } from './clusters-0.1.0.js';
-import { contentsOfEdgeCases, edgeCases } from './clusters-0.12.0.js';
-import { FORMAT_LEVEL, PBFT_VERSION } from './levels.js';
-import type { ReleasedData } from './released-data.js';
-import { NAMES } from './standard-clusters.js';
+import { connectToPbft, replicateOnPbft } from './api.ts';
+import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS, REPLICATE } from './clusters-0.1.0.ts';
+import { contentsOfEdgeCases, edgeCases } from './clusters-0.12.0.ts';
+import { FORMAT_LEVEL, PBFT_VERSION } from './levels.ts';
+import type { ReleasedData } from './released-data.ts';
+import { NAMES } from './standard-clusters.ts';
 
 /** Returns code whose failing command changes no instance. Its replay shows that the checksums cover such a change. */
 function withUndoneInstances(): ReturnType<typeof edgeCases> {

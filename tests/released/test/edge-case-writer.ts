@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectToPbft, replicateOnPbft } from './api.js';
-import { FOUR, THREE, until } from './clusters-0.0.0-beta.js';
-import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.js';
-import { callEdgeCases, edgeCases } from './clusters-0.12.0.js';
-import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
-import { NAMES } from './standard-clusters.js';
-import { closeAll, initPbft } from './writer-steps.js';
+import { connectToPbft, replicateOnPbft } from './api.ts';
+import { FOUR, THREE, until } from './clusters-0.0.0-beta.ts';
+import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.ts';
+import { callEdgeCases, edgeCases } from './clusters-0.12.0.ts';
+import { copySample, folder, optionsOf, record, removeSample } from './data-writer.ts';
+import { NAMES } from './standard-clusters.ts';
+import { closeAll, initPbft } from './writer-steps.ts';
 
 export async function writeEdgeCases(protocol: Protocol, level: 6 | 7): Promise<void> {
   const [name, sample] = [NAMES[protocol], `${protocol}-edge-cases-level-${level}`];

@@ -4,8 +4,8 @@ import { ManualClock } from '@dsys/core/driver';
 import { logProtocol, type Protocol } from '@dsys/scenario-kit/membership';
 import { memoryNetwork } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
-import { addWithoutC, Cluster } from '../../cluster/test/missed-members.js';
-import { apis, type Version } from './apis.js';
+import { addWithoutC, Cluster } from '../../cluster/test/missed-members.ts';
+import { apis, type Version } from './apis.ts';
 
 /** Starts the voters a, b and c. */
 function mixedCluster(className: string, versions: Readonly<Record<string, Version>>): Promise<Cluster> {

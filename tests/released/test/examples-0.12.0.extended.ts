@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { newFolder, POSTGRES, REDIS, testWith } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { programsIn, ReleasedPrograms } from './programs.js';
+import { programsIn, ReleasedPrograms } from './programs.ts';
 
 /** Maps each example's command line to a text in its output, or to a pattern that the output matches. */
 const EXAMPLES: Readonly<Record<string, string | RegExp>> = {

@@ -3,10 +3,10 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { FIRST_LARGE_SLOT, LIST, restoreAt, upTo } from './clusters-0.8.0.js';
-import { RELEASED_LEVEL } from './releases.js';
+import { apis, type Version } from './apis.ts';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { FIRST_LARGE_SLOT, LIST, restoreAt, upTo } from './clusters-0.8.0.ts';
+import { RELEASED_LEVEL } from './releases.ts';
 
 /** A Multi-Paxos service on memory disks. */
 function clusterOn(disks: Map<string, MemoryDisk>, name = 'old') {

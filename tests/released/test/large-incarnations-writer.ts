@@ -1,11 +1,11 @@
 /** Writes a Multi-Paxos service with large incarnations. */
 import assert from 'node:assert/strict';
-import { openLog, replicateOnPaxos } from './api.js';
-import { THREE, until } from './clusters-0.0.0-beta.js';
-import { addressesOf, addressOf, SEGMENT_BYTES } from './clusters-0.1.0.js';
-import { FIRST_LARGE_SLOT, LIST, restoreAt } from './clusters-0.8.0.js';
-import { optionsOf, record, removeSample } from './data-writer.js';
-import { closeAll, copyLogAndSnapshot } from './writer-steps.js';
+import { openLog, replicateOnPaxos } from './api.ts';
+import { THREE, until } from './clusters-0.0.0-beta.ts';
+import { addressesOf, addressOf, SEGMENT_BYTES } from './clusters-0.1.0.ts';
+import { FIRST_LARGE_SLOT, LIST, restoreAt } from './clusters-0.8.0.ts';
+import { optionsOf, record, removeSample } from './data-writer.ts';
+import { closeAll, copyLogAndSnapshot } from './writer-steps.ts';
 
 const NAME = 'paxos-restored';
 

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { newScratch } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
-import type { Protocol } from './clusters-0.1.0.js';
-import { RELEASED_LEVEL } from './releases.js';
-import { createLog, Writes } from './rolling-upgrade.js';
-import { replicateOf } from './upgrade-tests.js';
+import { freeAddresses } from './addresses.ts';
+import { apis, type Version } from './apis.ts';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.ts';
+import type { Protocol } from './clusters-0.1.0.ts';
+import { RELEASED_LEVEL } from './releases.ts';
+import { createLog, Writes } from './rolling-upgrade.ts';
+import { replicateOf } from './upgrade-tests.ts';
 
 const THINK_MS = 100;
 

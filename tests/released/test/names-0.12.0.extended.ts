@@ -1,10 +1,10 @@
 /** The names that the latest release's reference shows still exist. It compares names, and not signatures or behaviour. */
 import { beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { readCompressed } from './archive.js';
-import { listNames } from './documented-names.js';
-import { REMOVED_NAMES } from './intended-breaks.js';
-import { NAMES_FILE } from './releases.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { readCompressed } from './archive.ts';
+import { listNames } from './documented-names.ts';
+import { REMOVED_NAMES } from './intended-breaks.ts';
+import { NAMES_FILE } from './releases.ts';
 
 const promised = `${readCompressed(NAMES_FILE)}`.trimEnd().split('\n');
 

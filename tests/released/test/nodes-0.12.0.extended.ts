@@ -9,9 +9,9 @@ import { setTimeout } from 'node:timers/promises';
 import { newScratch } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, test } from 'vitest';
-import { type Api, apis, type Version } from './apis.js';
-import { until } from './clusters-0.0.0-beta.js';
-import { type Node, PROTOCOLS, type Protocol, type Start } from './upgrade-protocols.js';
+import { type Api, apis, type Version } from './apis.ts';
+import { until } from './clusters-0.0.0-beta.ts';
+import { type Node, PROTOCOLS, type Protocol, type Start } from './upgrade-protocols.ts';
 
 /** Delay between a node's writes. It bounds the number of items that each stage verifies. */
 const THINK_MS = 25;

@@ -1,6 +1,6 @@
 /** The programs in the latest release's READMEs, guides and reference print their documented output. */
 import { beforeAll, expect, test } from 'vitest';
-import { programsIn, ReleasedPrograms } from './programs.js';
+import { programsIn, ReleasedPrograms } from './programs.ts';
 
 /** Number of programs that share a process. */
 const GROUP_SIZE = 40;

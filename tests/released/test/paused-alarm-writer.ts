@@ -1,12 +1,12 @@
 /** Writes a cluster whose alarm is due but paused, and its backup. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.js';
-import { HOLDS } from './clusters-0.12.0.js';
-import { folder, optionsOf, removeSample } from './data-writer.js';
-import { NAMES } from './standard-clusters.js';
-import { closeAll, copyLogAndSnapshot } from './writer-steps.js';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.ts';
+import { HOLDS } from './clusters-0.12.0.ts';
+import { folder, optionsOf, removeSample } from './data-writer.ts';
+import { NAMES } from './standard-clusters.ts';
+import { closeAll, copyLogAndSnapshot } from './writer-steps.ts';
 
 export async function writePausedAlarm(protocol: Protocol): Promise<void> {
   const [name, sample] = [NAMES[protocol], `${protocol}-paused-alarm`];

@@ -6,16 +6,16 @@ import { buffer } from 'node:stream/consumers';
 import { restoreReplica } from '@dsys/pbft/driver';
 import { checkClusterFile, type PbftMember } from '@dsys/pbft/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis } from './apis.js';
-import { extractCluster } from './archive.js';
-import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
-import { SEGMENT_BYTES } from './clusters-0.1.0.js';
-import { Tally } from './clusters-0.12.0.js';
-import { PBFT_VERSION } from './levels.js';
-import { RELEASED_PBFT_VERSION } from './releases.js';
-import { RollingUpgrade, restartEach, Writes } from './rolling-upgrade.js';
-import { prepareUnused, unusedClusterFile } from './unused-pbft.js';
+import { freeAddresses } from './addresses.ts';
+import { apis } from './apis.ts';
+import { extractCluster } from './archive.ts';
+import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
+import { SEGMENT_BYTES } from './clusters-0.1.0.ts';
+import { Tally } from './clusters-0.12.0.ts';
+import { PBFT_VERSION } from './levels.ts';
+import { RELEASED_PBFT_VERSION } from './releases.ts';
+import { RollingUpgrade, restartEach, Writes } from './rolling-upgrade.ts';
+import { prepareUnused, unusedClusterFile } from './unused-pbft.ts';
 
 /** Few slots, so that members of both versions must agree on many checkpoints. */
 const CHECKPOINT_SLOTS = 8;

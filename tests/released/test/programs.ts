@@ -4,9 +4,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Bundles } from '@dsys/machine-kit';
-import { type Ended, program } from '../../../scripts/check/program.js';
-import { outputMismatches, type Snippet } from '../../../scripts/check/snippets/extract.js';
-import { unpackPrograms } from './archive.js';
+import { type Ended, program } from '../../../scripts/check/program.ts';
+import { outputMismatches, type Snippet } from '../../../scripts/check/snippets/extract.ts';
+import { unpackPrograms } from './archive.ts';
 
 /** Separates the output of programs that run in one process. */
 const SEPARATOR = '=== the next program ===';

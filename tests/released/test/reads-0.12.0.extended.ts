@@ -5,7 +5,7 @@ import { below, pick } from '@dsys/core';
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import type { HistoryEvent } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { type Api, apis, type Version } from './apis.js';
+import { type Api, apis, type Version } from './apis.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const READERS_PER_NODE = 3;

@@ -5,10 +5,10 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
-import { extractCluster, frozenBackup, frozenFile } from './archive.js';
-import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
-import { addressesOf, type ClusterName } from './clusters-0.1.0.js';
-import type { Release } from './releases.js';
+import { extractCluster, frozenBackup, frozenFile } from './archive.ts';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.ts';
+import { addressesOf, type ClusterName } from './clusters-0.1.0.ts';
+import type { Release } from './releases.ts';
 
 /** The ports are fixed, so test files take turns: each holds this port while it runs. */
 const LOCK_PORT = 7600;

@@ -4,10 +4,10 @@ import { buffer } from 'node:stream/consumers';
 import { openBackup, restoreReplica } from '@dsys/pbft/driver';
 import * as pbft from '@dsys/pbft/service';
 import { openLog } from '@dsys/wal/file';
-import { extractCluster, frozenFile } from './archive.js';
-import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
-import { PBFT_MEMBER, PBFT_VISITS } from './clusters-0.5.0.js';
-import type { ReleasedData } from './released-data.js';
+import { extractCluster, frozenFile } from './archive.ts';
+import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
+import { PBFT_MEMBER, PBFT_VISITS } from './clusters-0.5.0.ts';
+import type { ReleasedData } from './released-data.ts';
 
 export function pbftClusterIn({ backup, closedLater, dirOf, optionsOf, recorded }: ReleasedData) {
   type Cluster = string | pbft.ClusterFile;

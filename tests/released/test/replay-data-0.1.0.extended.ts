@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { extractCluster, frozenFile } from './archive.js';
-import { ledgerWith, PROTOCOLS, toJson } from './clusters-0.1.0.js';
+import { extractCluster, frozenFile } from './archive.ts';
+import { ledgerWith, PROTOCOLS, toJson } from './clusters-0.1.0.ts';
 
 const contentsOf = (name: string) => frozenFile('0.1.0', name);
 const recorded = (name: string) => JSON.parse(contentsOf(`${name}.json`).toString());

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { newScratch } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { SEGMENT_BYTES } from './clusters-0.1.0.js';
-import { RELEASED_LEVEL } from './releases.js';
+import { freeAddresses } from './addresses.ts';
+import { apis, type Version } from './apis.ts';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { SEGMENT_BYTES } from './clusters-0.1.0.ts';
+import { RELEASED_LEVEL } from './releases.ts';
 
 /** What a member runs. */
 interface Deployment {

@@ -1,12 +1,12 @@
 /** The current code honours the safety marks that a release wrote. */
 import { clearSafetyMark } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { openLog } from './api.js';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS, REPLICATE } from './clusters-0.1.0.js';
-import { LIST } from './clusters-0.8.0.js';
-import { useReleasedData } from './released-data.js';
-import type { Release } from './releases.js';
+import { openLog } from './api.ts';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS, REPLICATE } from './clusters-0.1.0.ts';
+import { LIST } from './clusters-0.8.0.ts';
+import { useReleasedData } from './released-data.ts';
+import type { Release } from './releases.ts';
 
 export function testSafetyMark(release: Release): void {
   const { closedLater, dirOf, optionsOf, recorded, unpackCluster } = useReleasedData(release);

@@ -1,9 +1,9 @@
 /** Makes a member stop with `SafetyViolation`. */
-import { THREE, until } from './clusters-0.0.0-beta.js';
-import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.js';
-import { LIST, upTo } from './clusters-0.8.0.js';
-import { copySample, optionsOf, record, removeSample } from './data-writer.js';
-import { closeAll } from './writer-steps.js';
+import { THREE, until } from './clusters-0.0.0-beta.ts';
+import { addressesOf, type Protocol, REPLICATE } from './clusters-0.1.0.ts';
+import { LIST, upTo } from './clusters-0.8.0.ts';
+import { copySample, optionsOf, record, removeSample } from './data-writer.ts';
+import { closeAll } from './writer-steps.ts';
 
 /**
  * n2 and n3 start from old copies of their directories, and contradict n1. The sample has n1 with its mark, and the

@@ -7,8 +7,8 @@ import { once } from 'node:events';
 import { appendFileSync, cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { THREE, until } from './clusters-0.0.0-beta.js';
-import { addressOf } from './clusters-0.1.0.js';
+import { THREE, until } from './clusters-0.0.0-beta.ts';
+import { addressOf } from './clusters-0.1.0.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 

@@ -1,9 +1,9 @@
 /** The SQLite example starts on the directories that `sqlite-writer.ts` has written. */
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
-import { THREE } from './clusters-0.0.0-beta.js';
-import type { ReleasedData } from './released-data.js';
-import { copyExample, spawnMember } from './sqlite-example.js';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import type { ReleasedData } from './released-data.ts';
+import { copyExample, spawnMember } from './sqlite-example.ts';
 
 interface Sample {
   readonly name: string;

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { copySample, folder, optionsOf, record, removeSample } from './data-writer.js';
-import { copyExample, type Member, spawnMember, TAGGED_VALUES } from './sqlite-example.js';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { copySample, folder, optionsOf, record, removeSample } from './data-writer.ts';
+import { copyExample, type Member, spawnMember, TAGGED_VALUES } from './sqlite-example.ts';
 
 interface Code {
   readonly addition?: string;

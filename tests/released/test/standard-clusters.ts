@@ -3,8 +3,8 @@
  * n1 has a snapshot, n2 has only a log, and the last member has missed the last writes.
  */
 import type { ClusterFile } from '@dsys/pbft/service';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { addressOf, type ClusterName } from './clusters-0.1.0.js';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { addressOf, type ClusterName } from './clusters-0.1.0.ts';
 
 export const KINDS = ['raft', 'paxos', 'kv', 'shards', 'quorum', 'pbft'] as const;
 export type Kind = (typeof KINDS)[number];

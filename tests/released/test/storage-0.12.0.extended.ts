@@ -3,11 +3,11 @@
 import { newFolder } from '@dsys/machine-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis } from './apis.js';
-import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.js';
-import { RELEASED_LEVEL } from './releases.js';
-import { createLog } from './rolling-upgrade.js';
+import { freeAddresses } from './addresses.ts';
+import { apis } from './apis.ts';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.ts';
+import { RELEASED_LEVEL } from './releases.ts';
+import { createLog } from './rolling-upgrade.ts';
 
 const COUNTER = { state: { count: 0 }, commands: { add: (state) => ++state.count } };
 

@@ -6,17 +6,17 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis, type Version } from './apis.js';
-import { frozenFile } from './archive.js';
-import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS } from './clusters-0.1.0.js';
-import { callEdgeCases, edgeCases } from './clusters-0.12.0.js';
-import { FORMAT_LEVEL, PBFT_VERSION } from './levels.js';
-import { LATEST, RELEASED_LEVEL, RELEASED_PBFT_VERSION } from './releases.js';
-import { createLog } from './rolling-upgrade.js';
-import { prepareUnused, unusedClusterFile } from './unused-pbft.js';
-import { replicateOf } from './upgrade-tests.js';
+import { freeAddresses } from './addresses.ts';
+import { apis, type Version } from './apis.ts';
+import { frozenFile } from './archive.ts';
+import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS } from './clusters-0.1.0.ts';
+import { callEdgeCases, edgeCases } from './clusters-0.12.0.ts';
+import { FORMAT_LEVEL, PBFT_VERSION } from './levels.ts';
+import { LATEST, RELEASED_LEVEL, RELEASED_PBFT_VERSION } from './releases.ts';
+import { createLog } from './rolling-upgrade.ts';
+import { prepareUnused, unusedClusterFile } from './unused-pbft.ts';
+import { replicateOf } from './upgrade-tests.ts';
 
 const outcomesOf = (sample: string): string[] => JSON.parse(`${frozenFile(LATEST, `${sample}/outcomes.json`)}`);
 

@@ -1,9 +1,9 @@
 /** Creates new PBFT clusters from the frozen output of `dsys pbft init`. */
 import { join } from 'node:path';
 import type { ClusterFile } from '@dsys/pbft/service';
-import { extractCluster, frozenFile } from './archive.js';
-import { FOUR } from './clusters-0.0.0-beta.js';
-import { createLog } from './rolling-upgrade.js';
+import { extractCluster, frozenFile } from './archive.ts';
+import { FOUR } from './clusters-0.0.0-beta.ts';
+import { createLog } from './rolling-upgrade.ts';
 
 /** Writes the directories of the members n1 to n4, and of the clients alice and bob. */
 export async function prepareUnused(folder: string): Promise<void> {

@@ -1,10 +1,10 @@
 /** Rolling upgrades from the latest release, and rollbacks to it. A rollback needs `maxFormatLevel` during the upgrade. */
 import { describe, test } from 'vitest';
-import { THREE } from './clusters-0.0.0-beta.js';
-import { PROTOCOLS } from './clusters-0.1.0.js';
-import { restartEach } from './rolling-upgrade.js';
-import { checkShards } from './upgrade-shards.js';
-import { checkDivergedUpgrade, checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.js';
+import { THREE } from './clusters-0.0.0-beta.ts';
+import { PROTOCOLS } from './clusters-0.1.0.ts';
+import { restartEach } from './rolling-upgrade.ts';
+import { checkShards } from './upgrade-shards.ts';
+import { checkDivergedUpgrade, checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.ts';
 
 const ROLLBACK = [
   ...restartEach(THREE, { version: 'current', hasNewCommand: true, isHeld: true }),

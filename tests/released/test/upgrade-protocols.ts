@@ -3,8 +3,8 @@
 import type { StateMachine } from '@dsys/core';
 import type { Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { type Api, apis } from './apis.js';
-import { bytes, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, THREE, text } from './clusters-0.0.0-beta.js';
+import { type Api, apis } from './apis.ts';
+import { bytes, FOUR, PBFT_CLIENTS, PBFT_CLUSTER, THREE, text } from './clusters-0.0.0-beta.ts';
 
 export interface Start {
   readonly api: Api;

@@ -2,13 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { apis, VERSIONS } from './apis.js';
-import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.js';
-import { LISTS } from './clusters-0.4.0.js';
-import { FORMAT_LEVEL } from './levels.js';
-import { RELEASED_LEVEL } from './releases.js';
-import { createLog, levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
+import { freeAddresses } from './addresses.ts';
+import { apis, VERSIONS } from './apis.ts';
+import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
+import { LISTS } from './clusters-0.4.0.ts';
+import { FORMAT_LEVEL } from './levels.ts';
+import { RELEASED_LEVEL } from './releases.ts';
+import { createLog, levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */
 export async function checkShards(plan: Plan): Promise<void> {

@@ -3,14 +3,14 @@
 import type { Kv, KvMember } from '@dsys/kv';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { freeAddresses } from './addresses.js';
-import { type Api, apis, VERSIONS, type Version } from './apis.js';
-import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.js';
-import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.js';
-import { Tally } from './clusters-0.12.0.js';
-import { FORMAT_LEVEL } from './levels.js';
-import { RELEASED_LEVEL } from './releases.js';
-import { levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.js';
+import { freeAddresses } from './addresses.ts';
+import { type Api, apis, VERSIONS, type Version } from './apis.ts';
+import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
+import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.ts';
+import { Tally } from './clusters-0.12.0.ts';
+import { FORMAT_LEVEL } from './levels.ts';
+import { RELEASED_LEVEL } from './releases.ts';
+import { levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
 
 type Replicate = Api['replicateOnRaft'];
 

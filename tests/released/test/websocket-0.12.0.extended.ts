@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { apis } from './apis.js';
+import { apis } from './apis.ts';
 
 test.each([
   ['released', 'current'],

@@ -1,15 +1,15 @@
 /** Writes the samples of the latest release. `make.ts` runs this program in a checkout of that release. */
 import { runOf, simulateService, traceOfService } from '@dsys/sim';
-import { WRITERS } from './cluster-writer.js';
-import { PROTOCOLS } from './clusters-0.1.0.js';
-import { REGISTER } from './clusters-0.12.0.js';
-import { record } from './data-writer.js';
-import { writeEdgeCases, writePbftEdgeCases } from './edge-case-writer.js';
-import { writeLargeIncarnations } from './large-incarnations-writer.js';
-import { writePausedAlarm } from './paused-alarm-writer.js';
-import { writeSafetyMark } from './safety-mark-writer.js';
-import { writeSqliteSamples } from './sqlite-writer.js';
-import { KINDS } from './standard-clusters.js';
+import { WRITERS } from './cluster-writer.ts';
+import { PROTOCOLS } from './clusters-0.1.0.ts';
+import { REGISTER } from './clusters-0.12.0.ts';
+import { record } from './data-writer.ts';
+import { writeEdgeCases, writePbftEdgeCases } from './edge-case-writer.ts';
+import { writeLargeIncarnations } from './large-incarnations-writer.ts';
+import { writePausedAlarm } from './paused-alarm-writer.ts';
+import { writeSafetyMark } from './safety-mark-writer.ts';
+import { writeSqliteSamples } from './sqlite-writer.ts';
+import { KINDS } from './standard-clusters.ts';
 
 // The tests run in another time zone, so they notice a sample that depends on it.
 process.env['TZ'] = 'Asia/Kathmandu';

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterFile } from '@dsys/pbft/service';
 import type { replicateShard } from '@dsys/raft/shards';
-import { addressOf, type ClusterName } from './clusters-0.1.0.js';
-import { copySample, folder } from './data-writer.js';
+import { addressOf, type ClusterName } from './clusters-0.1.0.ts';
+import { copySample, folder } from './data-writer.ts';
 
 type Member = Pick<Awaited<ReturnType<typeof replicateShard>>, 'snapshot' | 'close'>;
 

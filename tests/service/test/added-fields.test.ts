@@ -3,9 +3,9 @@ import { ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
 import { rehearseUpgrade } from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
-import { deployment, MANUAL } from './deployment.js';
-import { PROTOCOL_NAMES } from './scenario.js';
-import { IDS, virtualTime } from './virtual-cluster.js';
+import { deployment, MANUAL } from './deployment.ts';
+import { PROTOCOL_NAMES } from './scenario.ts';
+import { IDS, virtualTime } from './virtual-cluster.ts';
 
 const before = defineService({
   state: { coupon: 5 } as Record<string, unknown>,

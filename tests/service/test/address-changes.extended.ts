@@ -2,7 +2,7 @@
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { expect, test } from 'vitest';
-import { setup } from './tcp-cluster.js';
+import { setup } from './tcp-cluster.ts';
 
 test.each([
   ['Raft', raft.replicate],

@@ -1,7 +1,7 @@
 /** Without `secret`, `tls` or `insecure`, members and clients refuse every address but loopback. */
 import { connect, replicate } from '@dsys/raft/service';
 import { expect, test } from 'vitest';
-import { counter } from './virtual-cluster.js';
+import { counter } from './virtual-cluster.ts';
 
 const LOCAL = '127.0.0.1:7000';
 const REMOTE = '192.0.2.1:7000';

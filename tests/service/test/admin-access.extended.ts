@@ -2,7 +2,7 @@ import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { memoryNetwork } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
-import { secretOf, setup } from './tcp-cluster.js';
+import { secretOf, setup } from './tcp-cluster.ts';
 
 describe.each([
   ['raft', raft.replicate],

@@ -3,8 +3,8 @@ import { defineService } from '@dsys/core/service';
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, test, vi } from 'vitest';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
-import { IDS, PROTOCOLS } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
+import { IDS, PROTOCOLS } from './virtual-cluster.ts';
 
 const BATCH = 10;
 

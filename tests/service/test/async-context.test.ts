@@ -4,8 +4,8 @@ import { type Clock, ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
 import * as pbft from '@dsys/pbft/service-testing';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { shardedBank } from './sharded-cluster.js';
-import { PROTOCOLS, virtualTime } from './virtual-cluster.js';
+import { shardedBank } from './sharded-cluster.ts';
+import { PROTOCOLS, virtualTime } from './virtual-cluster.ts';
 
 const tenant = new AsyncLocalStorage<string>();
 afterAll(() => tenant.disable());

@@ -2,7 +2,7 @@
 import * as paxos from '@dsys/paxos/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
-import { shardedBank } from './sharded-cluster.js';
+import { shardedBank } from './sharded-cluster.ts';
 
 test.each([raft, paxos])('a value that is not a boolean is refused (%#)', async ({ testCluster }) => {
   const options = { state: {}, commands: {}, avoidLeadership: 'yes' };

@@ -1,7 +1,7 @@
 /** Concurrent calls share a log entry, and behave as if each had its own. */
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
-import { type counter, IDS } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
+import { type counter, IDS } from './virtual-cluster.ts';
 
 const ALONE = { ids: ['n1'] };
 const times = <T>(count: number, call: () => Promise<T>) => Promise.all(Array.from({ length: count }, call));

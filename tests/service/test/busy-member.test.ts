@@ -1,8 +1,8 @@
 /** A member waits for a busy peer for as long as its election timeout allows. */
 import { Port } from '@dsys/transport/port';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { setup } from './tcp-cluster.js';
-import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { setup } from './tcp-cluster.ts';
+import { PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 async function startAlone(nodeOptions: object) {
   const openTransport = vi.spyOn(Port.prototype, 'openTransport');

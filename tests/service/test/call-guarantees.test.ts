@@ -1,8 +1,8 @@
 /** Members and clients pass the rules of sessions, queues and routes what those rules need. */
 import { decodeCommand, encodeCommand } from '@dsys/core/sessions';
 import { expect, test } from 'vitest';
-import { RequestFailed, scenario } from './scenario.js';
-import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { RequestFailed, scenario } from './scenario.ts';
+import { PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const ALONE = { ids: ['n1'] };
 const outcomeOf = (call: Promise<unknown>) =>

@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { CommandFailed, NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.js';
-import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { serveAtLevel6 } from './old-level.ts';
+import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 describe.each(PROTOCOLS)('calls on %s', (_, testCluster) => {
   test('every member accepts commands, and reads see them everywhere', async () => {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
 import { expect, onTestFinished, test } from 'vitest';
-import { bank } from '../sharded-bank.js';
-import { setup } from './tcp-cluster.js';
+import { bank } from '../sharded-bank.ts';
+import { setup } from './tcp-cluster.ts';
 
 function newIssuer() {
   const authority = new Authority();

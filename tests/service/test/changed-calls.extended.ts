@@ -8,7 +8,7 @@ import { defineService } from '@dsys/core/service';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, test } from 'vitest';
-import { setup } from './tcp-cluster.js';
+import { setup } from './tcp-cluster.ts';
 
 const PROGRAM = `
   const { protocol, isShard, dir, members, isWriting } = JSON.parse(process.argv[1]);

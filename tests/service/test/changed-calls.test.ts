@@ -1,9 +1,9 @@
 /** The calls after the latest state check are verified by their digests. */
 import { MemoryStorage } from '@dsys/wal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MAX_WAIT_MS } from '../../../packages/core/src/service/member/digest-journal.js';
-import { gate, PROTOCOL_NAMES, scenario } from './scenario.js';
-import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { MAX_WAIT_MS } from '../../../packages/core/src/service/member/digest-journal.ts';
+import { gate, PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 type State = typeof counter.state;
 const withAdd = (add: (state: State, n: number) => unknown) => ({ commands: { ...counter.commands, add } });

@@ -1,7 +1,7 @@
 import type { CommandContext } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -3,8 +3,8 @@ import { ManualClock } from '@dsys/core/driver';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { shardedBank } from './sharded-cluster.js';
-import { virtualTime } from './virtual-cluster.js';
+import { shardedBank } from './sharded-cluster.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const counter = { state: { n: 0 }, commands: { add: (state) => ++state.n }, queries: { count: (state) => state.n } };
 const CLOSED = { reason: { code: 'closed', message: expect.stringContaining('The client was closed') } };

@@ -1,6 +1,6 @@
 /** The state check that a restarted member runs in `close()`. */
 import { describe, expect, test } from 'vitest';
-import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   test.each([

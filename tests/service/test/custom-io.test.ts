@@ -5,8 +5,8 @@ import { replicateShard } from '@dsys/raft/shards';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { bank } from '../sharded-bank.js';
-import { counter, secretOf } from './tcp-cluster.js';
+import { bank } from '../sharded-bank.ts';
+import { counter, secretOf } from './tcp-cluster.ts';
 
 const optionsOf = (disk = new MemoryDisk()) => ({
   ...counter,

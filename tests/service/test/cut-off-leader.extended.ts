@@ -1,6 +1,6 @@
 /** The stall that the guide "Troubleshooting" describes, with its health codes and remedies. */
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 describe.each(PROTOCOL_NAMES)('a leader on %s that reaches a majority only with a faulty disk', (protocol) => {
   test.each([

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import { first } from './ledger.js';
-import { scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { first } from './ledger.ts';
+import { scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 export const MANUAL = { activation: 'manual' };
 

@@ -1,9 +1,9 @@
 /** A wrong state is never served, never outvotes a correct one, and does not replace the log that can rebuild it. */
 import { expect, test } from 'vitest';
-import { encodeCall } from '../../../packages/core/src/replicated/log-format.js';
-import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
-import { gate, scenario } from './scenario.js';
-import { counter } from './virtual-cluster.js';
+import { encodeCall } from '../../../packages/core/src/replicated/log-format.ts';
+import { deadlineIn } from '../../../packages/core/src/service/deadline.ts';
+import { gate, scenario } from './scenario.ts';
+import { counter } from './virtual-cluster.ts';
 
 const withAdd = (add: typeof counter.commands.add) => ({ commands: { ...counter.commands, add } });
 const EDITED = withAdd((state, n) => (state.count += n + 5));

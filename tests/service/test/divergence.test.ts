@@ -1,11 +1,11 @@
 /** A member whose state differs from a majority's stops serving, and repairs itself. */
 import { describe, expect, test, vi } from 'vitest';
-import { handlersOf } from '../../../packages/core/src/replicated/definition.js';
-import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
-import { bank } from '../sharded-bank.js';
-import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
-import { counter, IDS } from './virtual-cluster.js';
+import { handlersOf } from '../../../packages/core/src/replicated/definition.ts';
+import { replayStored } from '../../../packages/core/src/service/testing/replay.ts';
+import { bank } from '../sharded-bank.ts';
+import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { counter, IDS } from './virtual-cluster.ts';
 
 const withAdd = (add: typeof counter.commands.add) => ({ commands: { ...counter.commands, add } });
 const withFee = (fee: number) => withAdd((state, n) => (state.count += n + fee));

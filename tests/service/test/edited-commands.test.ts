@@ -1,7 +1,7 @@
 /** A command that is edited in place must not silently change acknowledged state when the log is replayed. */
 import { inspect } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 type State = typeof counter.state;
 const withAdd = (add: (state: State, n: number) => number) => ({ commands: { ...counter.commands, add } });

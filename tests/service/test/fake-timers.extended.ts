@@ -1,6 +1,6 @@
 import { testCluster } from '@dsys/raft/service-testing';
 import { afterEach, expect, test, vi } from 'vitest';
-import { counter } from './virtual-cluster.js';
+import { counter } from './virtual-cluster.ts';
 
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 

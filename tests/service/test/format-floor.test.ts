@@ -1,11 +1,11 @@
 /** A member serves no call below format level 7, and raises a cluster to that level with a majority. */
 import { describe, expect, test } from 'vitest';
-import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
-import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
-import { first, withFee } from './ledger.js';
-import { clusterAtLevel, holdLevel } from './old-level.js';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
+import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.ts';
+import { first, withFee } from './ledger.ts';
+import { clusterAtLevel, holdLevel } from './old-level.ts';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const levelAtStart = (s: Scenario, id: string) => s.start(id).then((db) => db.status().formatLevel.active);
 const waitOf = (s: Scenario, id: string) => s.health(id).reasons[0]!.detail;

@@ -1,9 +1,9 @@
 /** The negotiation of a level above the floor. */
 import { describe, expect, test } from 'vitest';
-import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL as NEXT } from '../../../packages/core/src/replicated/format-level.js';
-import { holdLevel } from './old-level.js';
-import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL as NEXT } from '../../../packages/core/src/replicated/format-level.ts';
+import { holdLevel } from './old-level.ts';
+import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const HELD = { maxFormatLevel: FLOOR };
 const UNHELD = { maxFormatLevel: undefined };

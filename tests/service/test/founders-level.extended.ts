@@ -10,10 +10,10 @@ import * as paxosShards from '@dsys/paxos/shards';
 import * as raft from '@dsys/raft/service';
 import * as raftShards from '@dsys/raft/shards';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.js';
-import { bank } from '../sharded-bank.js';
-import { counter, secretOf } from './tcp-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.ts';
+import { bank } from '../sharded-bank.ts';
+import { counter, secretOf } from './tcp-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const KINDS = {
   'a service on Raft': (options) => raft.replicate({ ...counter, ...options }),

@@ -4,13 +4,13 @@ import { testKvCluster } from '@dsys/kv/testing';
 import * as paxosShards from '@dsys/paxos/shards-testing';
 import * as raftShards from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.js';
-import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../packages/core/src/service/cluster/founders-level.js';
-import { Replica } from '../../../packages/core/src/service/member/replica.js';
-import { bank } from '../sharded-bank.js';
-import { clusterAtLevel, holdLevel, OLD_WIRE_VERSION } from './old-level.js';
-import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.js';
-import { IDS, PROTOCOLS, virtualCluster, virtualTime } from './virtual-cluster.js';
+import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
+import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../packages/core/src/service/cluster/founders-level.ts';
+import { Replica } from '../../../packages/core/src/service/member/replica.ts';
+import { bank } from '../sharded-bank.ts';
+import { clusterAtLevel, holdLevel, OLD_WIRE_VERSION } from './old-level.ts';
+import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
+import { IDS, PROTOCOLS, virtualCluster, virtualTime } from './virtual-cluster.ts';
 
 const HELD = { maxFormatLevel: FLOOR };
 

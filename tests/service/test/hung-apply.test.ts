@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { customMachine } from './custom-machine.js';
-import { gate, PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { customMachine } from './custom-machine.ts';
+import { gate, PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   /** Each batch of a member waits for the result of its function in `delays`. */

@@ -2,7 +2,7 @@
 import { MultiPaxosNode } from '@dsys/paxos/driver';
 import { RaftNode } from '@dsys/raft/driver';
 import { describe, expect, test } from 'vitest';
-import { narrowLinks } from './narrow-cluster.js';
+import { narrowLinks } from './narrow-cluster.ts';
 
 const sink = { state: {}, commands: { put: (_state: object, _bytes: Uint8Array) => undefined } };
 

@@ -1,9 +1,9 @@
 /** Members of a Multi-Paxos service whose log index, and with it the incarnation of a new disk, is 2^26 or more. */
 import { expect, onTestFinished, test } from 'vitest';
-import { startClustersAt } from './old-cluster.js';
-import { type Scenario, scenario } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { startClustersAt } from './old-cluster.ts';
+import { type Scenario, scenario } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const FIVE = [...IDS, 'n4', 'n5'];
 

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, test } from 'vitest';
-import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const SLOW = { timeout: 300_000 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const states = (members: readonly { id: string; state: string }[]) =>
   members.map(({ id, state }) => `${id} ${state}`).join(', ');

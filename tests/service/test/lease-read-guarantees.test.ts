@@ -6,7 +6,7 @@ import * as raft from '@dsys/raft/service-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { counter, IDS, virtualTime } from './virtual-cluster.js';
+import { counter, IDS, virtualTime } from './virtual-cluster.ts';
 
 const PROTOCOLS = [
   ['Raft', raft.replicateIn],

@@ -1,8 +1,8 @@
 import { defineService } from '@dsys/core/service';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { virtualCluster } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { virtualCluster } from './virtual-cluster.ts';
 
 interface Link {
   next: Link | null;

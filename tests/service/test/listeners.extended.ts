@@ -1,6 +1,6 @@
 import { Server } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { secretOf, setup } from './tcp-cluster.js';
+import { secretOf, setup } from './tcp-cluster.ts';
 
 test('a member that is listed by name asks for both address families, and shares no port with other workers', async () => {
   const { members, spare, start } = await setup({ secret: secretOf('node') });

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 test.each(PROTOCOL_NAMES)('on %s, a snapshot frees the log although many flushes overtake it', async (protocol) => {
   const s = await scenario(protocol, { ids: ['n1'], checkIntervalMs: 0 });

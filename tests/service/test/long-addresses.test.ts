@@ -1,7 +1,7 @@
 /** Multi-Paxos allows shorter addresses than Raft, and a service refuses a longer one before it records it. */
 import { describe, expect, test } from 'vitest';
-import { RequestFailed, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { RequestFailed, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const [FITTING, LONG] = [85, 86].map((length) => ':7000'.padStart(length, 'a'));
 const refusalOf = (option: string) => `${option} must be at most 85 characters, got 86`;

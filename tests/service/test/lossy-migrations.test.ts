@@ -5,14 +5,14 @@
 import { ManualClock } from '@dsys/core/driver';
 import { rehearseUpgrade } from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
-import { handlersOf } from '../../../packages/core/src/replicated/definition.js';
-import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
-import { bank } from '../sharded-bank.js';
-import { deployment, MANUAL } from './deployment.js';
-import { serveAtLevel6 } from './old-level.js';
-import { PROTOCOL_NAMES } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
-import { IDS, virtualTime } from './virtual-cluster.js';
+import { handlersOf } from '../../../packages/core/src/replicated/definition.ts';
+import { replayStored } from '../../../packages/core/src/service/testing/replay.ts';
+import { bank } from '../sharded-bank.ts';
+import { deployment, MANUAL } from './deployment.ts';
+import { serveAtLevel6 } from './old-level.ts';
+import { PROTOCOL_NAMES } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { IDS, virtualTime } from './virtual-cluster.ts';
 
 const ONE = ['n1'];
 const STORED = { users: ['ada'], cache: [] as string[] };

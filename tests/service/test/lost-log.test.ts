@@ -1,8 +1,8 @@
 /** An identity without a log: either the log was deleted, or the first start crashed. */
 import { describe, expect, test, vi } from 'vitest';
-import { hasLog, readRecord } from '../../../packages/core/src/service/cluster/disk-record.js';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { hasLog, readRecord } from '../../../packages/core/src/service/cluster/disk-record.ts';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const never = () => new Promise<never>(() => undefined);
 const countOn = (s: Scenario, id: string) => s.run(s.member(id).read(({ count }) => count));

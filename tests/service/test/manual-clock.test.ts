@@ -4,7 +4,7 @@ import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { expect, test } from 'vitest';
-import { counter, PROTOCOLS } from './virtual-cluster.js';
+import { counter, PROTOCOLS } from './virtual-cluster.ts';
 
 test.each(PROTOCOLS)('on %s, time passes only in starts and in advanceAsync', async (_, testCluster) => {
   const clock = new ManualClock();

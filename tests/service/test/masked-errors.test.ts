@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { Ring } from '@dsys/hashring';
 import * as pbft from '@dsys/pbft/service-testing';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const URL = 'redis://:hunter2@cache:6379';
 const FUNCTIONS = {

@@ -1,6 +1,6 @@
 /** Interrupts each membership change after every step of virtual time, by crashing or isolating the leader. */
 import { describe, expect, test } from 'vitest';
-import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const DELAYS_MS = [0, 20, 60, 100, 120, 200, 260];
 const CASES = DELAYS_MS.flatMap((ms) => [['crashes', ms] as const, ['is isolated', ms] as const]);

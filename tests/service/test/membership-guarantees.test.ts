@@ -1,8 +1,8 @@
 /** Changes of the members are complete or absent, and unknown nodes stay outside. */
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
-import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.js';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
+import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.ts';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
 
 test.each(PROTOCOL_NAMES)('on %s, the next leader completes a change whose caller and leader crashed', async (name) => {
   const s = await scenario(name);

@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { deployment, MANUAL, unsupported } from './deployment.js';
-import { currencies, currenciesOnly, first, fragile } from './ledger.js';
-import { gate, PROTOCOL_NAMES } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { deployment, MANUAL, unsupported } from './deployment.ts';
+import { currencies, currenciesOnly, first, fragile } from './ledger.ts';
+import { gate, PROTOCOL_NAMES } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 type Deployment = Awaited<ReturnType<typeof deployment>>;
 

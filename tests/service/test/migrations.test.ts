@@ -1,9 +1,9 @@
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
-import { deployment, MANUAL, refusal, unsupported } from './deployment.js';
-import { currencies, currenciesOnly, first, fragile } from './ledger.js';
-import { gate, PROTOCOL_NAMES } from './scenario.js';
-import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { deployment, MANUAL, refusal, unsupported } from './deployment.ts';
+import { currencies, currenciesOnly, first, fragile } from './ledger.ts';
+import { gate, PROTOCOL_NAMES } from './scenario.ts';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 type Deployment = Awaited<ReturnType<typeof deployment>>;
 

@@ -2,7 +2,7 @@ import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import * as paxos from '@dsys/paxos/service';
 import * as raft from '@dsys/raft/service';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { secretOf, setup } from './tcp-cluster.js';
+import { secretOf, setup } from './tcp-cluster.ts';
 
 const POLLING = { timeout: 300_000 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 describe.each(PROTOCOLS)('a member that missed a membership change, on %s', (_, testCluster) => {
   /** Replaces n1 with n4 while n3 is offline, and makes n4 the leader. */

@@ -1,8 +1,8 @@
 /** Members whose data directories disappear while they run. `apps/cli/test/lost-directories.extended.ts` uses real files. */
 import { describe, expect, test, vi } from 'vitest';
-import { readRecord } from '../../../packages/core/src/service/cluster/disk-record.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { readRecord } from '../../../packages/core/src/service/cluster/disk-record.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 async function removeFiles(s: Awaited<ReturnType<typeof scenario>>, id: string, pattern: RegExp) {
   const { snapshots } = s.storage(id);

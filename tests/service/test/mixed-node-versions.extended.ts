@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { Bundles, HERE, type Node, OTHER_NODES } from '@dsys/machine-kit';
 import { connect } from '@dsys/raft/service';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, pageViews, visitorsOf } from '../page-views.js';
-import { setup } from './tcp-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { bytesOf, pageViews, visitorsOf } from '../page-views.ts';
+import { setup } from './tcp-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const PROGRAM = 'page-views-member.ts';
 const NODE_24 = OTHER_NODES.find(({ name }) => name === 'Node 24');

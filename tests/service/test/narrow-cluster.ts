@@ -8,10 +8,10 @@ import { mbits, type NarrowTransport, narrowed } from '@dsys/scenario-kit/narrow
 import { memoryNetwork, multiplex, type Transport } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { onTestFinished } from 'vitest';
-import { transportNetwork } from '../../../packages/core/src/service/cluster/transport-network.js';
-import { TransportRequests } from '../../../packages/core/src/service/cluster/transport-requests.js';
-import { settingsOf } from '../../../packages/core/src/service/options.js';
-import { IDS, virtualTime } from './virtual-cluster.js';
+import { transportNetwork } from '../../../packages/core/src/service/cluster/transport-network.ts';
+import { TransportRequests } from '../../../packages/core/src/service/cluster/transport-requests.ts';
+import { settingsOf } from '../../../packages/core/src/service/options.ts';
+import { IDS, virtualTime } from './virtual-cluster.ts';
 
 export function narrowLinks(mbitsPerSecond: number, lanes: 1 | 2 = 2) {
   const clock = new ManualClock(1_000_000);

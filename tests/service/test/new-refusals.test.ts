@@ -1,8 +1,8 @@
 /** A command that succeeded on 0.11.10 must not lose its writes because a ring or sketch now refuses its call. */
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.js';
-import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { serveAtLevel6 } from './old-level.ts';
+import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const withSketch = (use: () => unknown) => ({
   commands: {

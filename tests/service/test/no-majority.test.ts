@@ -1,9 +1,9 @@
 /** If the voters differ and no state has a majority, all members refuse to serve, and an operator can still end that. */
 import { describe, expect, test } from 'vitest';
-import { bank } from '../sharded-bank.js';
-import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
-import { counter, IDS } from './virtual-cluster.js';
+import { bank } from '../sharded-bank.ts';
+import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { counter, IDS } from './virtual-cluster.ts';
 
 type Protocol = (typeof PROTOCOL_NAMES)[number];
 

@@ -5,10 +5,10 @@ import { encodeRecords as encodeRaftRecords } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
 import { beforeAll, describe, vi } from 'vitest';
-import { StateSerializer } from '../../../packages/core/src/replicated/state-serializer.js';
-import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.js';
-import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.js';
-import { firstConfiguration } from '../../../packages/raft/src/driver/options.js';
+import { StateSerializer } from '../../../packages/core/src/replicated/state-serializer.ts';
+import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.ts';
+import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.ts';
+import { firstConfiguration } from '../../../packages/raft/src/driver/options.ts';
 
 interface Founder {
   readonly cluster: string;

@@ -1,5 +1,5 @@
 /** Repeats the tests of repair, restore, releases, shards and the key-value store on old clusters. */
-import { repeatOnOldClusters } from './old-cluster.js';
+import { repeatOnOldClusters } from './old-cluster.ts';
 
 repeatOnOldClusters([
   './lost-log.test.ts',

@@ -4,13 +4,13 @@
  */
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { onTestFinished, vi } from 'vitest';
-import { manifestsOf } from '../../../packages/core/src/replicated/definition.js';
-import { decodeCallResult, encodeCall } from '../../../packages/core/src/replicated/log-format.js';
-import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
-import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.js';
-import { LevelNegotiation } from '../../../packages/core/src/service/member/level-negotiation.js';
-import { type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { manifestsOf } from '../../../packages/core/src/replicated/definition.ts';
+import { decodeCallResult, encodeCall } from '../../../packages/core/src/replicated/log-format.ts';
+import { deadlineIn } from '../../../packages/core/src/service/deadline.ts';
+import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.ts';
+import { LevelNegotiation } from '../../../packages/core/src/service/member/level-negotiation.ts';
+import { type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 /** The highest version of a request that release 0.12.0 decodes. */
 export const OLD_WIRE_VERSION = 7;

@@ -1,11 +1,11 @@
 /** Logs and backups from below the format floor replay by the rules of their level. `tests/released` has frozen ones. */
 import { describe, expect, test } from 'vitest';
-import { BUILT_INS } from '../../../packages/core/src/replicated/definition.js';
-import { MANUAL, refusal, unsupported } from './deployment.js';
-import { currencies, first, fragile, withFee } from './ledger.js';
-import { clusterAtLevel } from './old-level.js';
-import { PROTOCOL_NAMES } from './scenario.js';
-import { counter, IDS } from './virtual-cluster.js';
+import { BUILT_INS } from '../../../packages/core/src/replicated/definition.ts';
+import { MANUAL, refusal, unsupported } from './deployment.ts';
+import { currencies, first, fragile, withFee } from './ledger.ts';
+import { clusterAtLevel } from './old-level.ts';
+import { PROTOCOL_NAMES } from './scenario.ts';
+import { counter, IDS } from './virtual-cluster.ts';
 
 type OldCluster = Awaited<ReturnType<typeof clusterAtLevel>>;
 

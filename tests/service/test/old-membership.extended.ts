@@ -1,7 +1,7 @@
 /** Repeats the tests of membership on old clusters. `old-clusters.extended.ts` has the rest of a cluster's life cycle. */
 import { expect, test } from 'vitest';
-import { FIRST_INDEX, repeatOnOldClusters } from './old-cluster.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { FIRST_INDEX, repeatOnOldClusters } from './old-cluster.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 repeatOnOldClusters(['./membership.test.ts', './membership-guarantees.test.ts', './learners.test.ts']);
 

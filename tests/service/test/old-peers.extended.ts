@@ -2,8 +2,8 @@
 
 import { Port } from '@dsys/transport/port';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PEER_PROTOCOL } from '../../../packages/core/src/service/tcp-protocol.js';
-import { setup } from './tcp-cluster.js';
+import { PEER_PROTOCOL } from '../../../packages/core/src/service/tcp-protocol.ts';
+import { setup } from './tcp-cluster.ts';
 
 const { min, max } = PEER_PROTOCOL;
 

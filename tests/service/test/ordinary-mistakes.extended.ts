@@ -4,14 +4,14 @@
  * Decision 117 lists the mistakes that cannot be detected.
  */
 import { describe, expect, test } from 'vitest';
-import { COMMAND_ROWS } from './mistakes/commands.js';
-import { CORRECTION_ROWS } from './mistakes/corrections.js';
-import { DEBUGGING_ROWS } from './mistakes/debugging.js';
-import { EDIT_ROWS } from './mistakes/edits.js';
-import { KV_ROWS } from './mistakes/kv.js';
-import { PBFT_ROWS } from './mistakes/pbft.js';
-import { SHARD_ROWS } from './mistakes/shards.js';
-import { type Row, Workbench } from './mistakes/workbench.js';
+import { COMMAND_ROWS } from './mistakes/commands.ts';
+import { CORRECTION_ROWS } from './mistakes/corrections.ts';
+import { DEBUGGING_ROWS } from './mistakes/debugging.ts';
+import { EDIT_ROWS } from './mistakes/edits.ts';
+import { KV_ROWS } from './mistakes/kv.ts';
+import { PBFT_ROWS } from './mistakes/pbft.ts';
+import { SHARD_ROWS } from './mistakes/shards.ts';
+import { type Row, Workbench } from './mistakes/workbench.ts';
 
 const SERVICE_ROWS = [...COMMAND_ROWS, ...CORRECTION_ROWS, ...DEBUGGING_ROWS, ...EDIT_ROWS];
 

@@ -1,7 +1,7 @@
 /** A call is applied at most once. `NotApplied` promises that it never will be, and `OutcomeUnknown` promises nothing. */
 import { describe, expect, test } from 'vitest';
-import { gate, type Interceptor, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { gate, type Interceptor, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const QUICK = { timeoutMs: 200 };
 const TWO_HOURS_MS = 7_200_000;

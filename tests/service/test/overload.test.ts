@@ -1,8 +1,8 @@
 /** Bursts end in backpressure, and sessions do not keep results that no caller will ask for. */
 import { expect, test } from 'vitest';
-import { INTERNAL } from '../../../packages/core/src/service/client/calls.js';
-import { gate, RequestFailed, refusal, scenario } from './scenario.js';
-import { type counter, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { INTERNAL } from '../../../packages/core/src/service/client/calls.ts';
+import { gate, RequestFailed, refusal, scenario } from './scenario.ts';
+import { type counter, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const ALONE = { ids: ['n1'] };
 const outcomeOf = (call: Promise<unknown>) => call.catch(({ name, code }) => `${name} ${code}`);

@@ -6,7 +6,7 @@ import * as raft from '@dsys/raft/service-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { IDS, virtualTime } from './virtual-cluster.js';
+import { IDS, virtualTime } from './virtual-cluster.ts';
 
 type Task = () => void;
 type Side = 'sender' | 'receiver';

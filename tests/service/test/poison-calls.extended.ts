@@ -9,7 +9,7 @@ import * as pbft from '@dsys/pbft/service';
 import { connect } from '@dsys/raft/service';
 import { connectSharded } from '@dsys/raft/shards';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { setup } from './tcp-cluster.js';
+import { setup } from './tcp-cluster.ts';
 
 const PROGRAM = 'parcels-member.ts';
 const bundles = new Bundles(join(import.meta.dirname, '..'), [PROGRAM]);

@@ -1,6 +1,6 @@
 /** A read must see every command that completed before it started, unless it asks for a stale state. */
 import { describe, expect, test } from 'vitest';
-import { gate, PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.js';
+import { gate, PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.ts';
 
 const QUICK = { timeoutMs: 100 };
 const TIMED_OUT = { name: 'NotApplied', code: 'timeout' };

@@ -1,6 +1,6 @@
 /** A rehearsal warns about what old data lacks, and stays quiet for correct releases. */
 import { expect, test } from 'vitest';
-import { type Untyped, Workbench } from './mistakes/workbench.js';
+import { type Untyped, Workbench } from './mistakes/workbench.ts';
 
 function rehearse(from: object, to: object, oldCalls = (db: Untyped, round: number) => db.call.open(`user-${round}`)) {
   const bench = new Workbench('Raft');

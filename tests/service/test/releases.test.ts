@@ -1,9 +1,9 @@
 import { defineService } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { deployment, MANUAL, refusal, unsupported } from './deployment.js';
-import { depositV1, depositV2, first, withFee } from './ledger.js';
-import { PROTOCOL_NAMES } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { deployment, MANUAL, refusal, unsupported } from './deployment.ts';
+import { depositV1, depositV2, first, withFee } from './ledger.ts';
+import { PROTOCOL_NAMES } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const atVersion = (deposit: number) => ({ stateVersion: 1, commands: { deposit } });
 const VERSION_2 = 'version 2 of the command "deposit"';

@@ -1,8 +1,8 @@
 /** The removal of a healthy voter while another voter is down or cannot write. */
 import { describe, expect, test } from 'vitest';
-import { adminViewOf } from '../../../packages/core/src/service/member/admin-view.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
+import { adminViewOf } from '../../../packages/core/src/service/member/admin-view.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
 
 /** Requests the removal of a healthy follower through itself, and lets the call time out. */
 async function blockedRemoval(name: (typeof PROTOCOL_NAMES)[number], fault: 'crash' | 'full disk' = 'crash') {

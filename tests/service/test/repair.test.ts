@@ -1,10 +1,10 @@
 /** A copy is no second opinion, and an operator chooses the correct state with `repair`. */
 import { describe, expect, test } from 'vitest';
-import { handlersOf } from '../../../packages/core/src/replicated/definition.js';
-import { REPAIR_REQUESTS } from '../../../packages/core/src/service/divergence/requested-repair.js';
-import { replayStored } from '../../../packages/core/src/service/testing/replay.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { counter, IDS } from './virtual-cluster.js';
+import { handlersOf } from '../../../packages/core/src/replicated/definition.ts';
+import { REPAIR_REQUESTS } from '../../../packages/core/src/service/divergence/requested-repair.ts';
+import { replayStored } from '../../../packages/core/src/service/testing/replay.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { counter, IDS } from './virtual-cluster.ts';
 
 type Protocol = (typeof PROTOCOL_NAMES)[number];
 

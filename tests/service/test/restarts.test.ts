@@ -2,8 +2,8 @@
 import { readRecord } from '@dsys/core/service/internal';
 import { RaftNode } from '@dsys/raft/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { refusal, scenario } from './scenario.js';
-import { counter } from './virtual-cluster.js';
+import { refusal, scenario } from './scenario.ts';
+import { counter } from './virtual-cluster.ts';
 
 test('a restart with credentials that no member accepts fails, instead of waiting for a leader', async () => {
   const s = await scenario('Raft', { ids: ['n1', 'n2'] });

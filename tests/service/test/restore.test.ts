@@ -1,6 +1,6 @@
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.ts';
 
 const tokenFrom = async (s: Scenario, id = 'n1') => (await s.run(s.member(id).call.context()))[0]!;
 

@@ -1,6 +1,6 @@
 /** A majority of the members starts from old copies of its disks, which the fault model excludes. */
 import { expect, test } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 test.each(PROTOCOL_NAMES)('%s: a member whose committed entry the new leader lacks stays stopped', async (protocol) => {
   const s = await scenario(protocol);

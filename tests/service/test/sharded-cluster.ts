@@ -2,8 +2,8 @@ import { ManualClock } from '@dsys/core/driver';
 import * as paxos from '@dsys/paxos/shards-testing';
 import * as raft from '@dsys/raft/shards-testing';
 import { onTestFinished } from 'vitest';
-import { bank } from '../sharded-bank.js';
-import { virtualTime } from './virtual-cluster.js';
+import { bank } from '../sharded-bank.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 /** Starts a bank on virtual time, with one member per shard by default. `ada` has 100. */
 export async function shardedBank(options: object = {}, protocol = 'Raft', definition = bank) {

@@ -1,13 +1,13 @@
 /** The members and clients of a sharded service start the work, and pass the arguments, that the shards' rules need. */
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { shardedHandlersOf, shardService } from '../../../packages/core/src/replicated/shards/definition.js';
-import { Connections } from '../../../packages/core/src/shards/connections.js';
-import { startShardMember } from '../../../packages/core/src/shards/member.js';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { scenario } from './scenario.js';
-import { collect, shardedBank } from './sharded-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { shardedHandlersOf, shardService } from '../../../packages/core/src/replicated/shards/definition.ts';
+import { Connections } from '../../../packages/core/src/shards/connections.ts';
+import { startShardMember } from '../../../packages/core/src/shards/member.ts';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { scenario } from './scenario.ts';
+import { collect, shardedBank } from './sharded-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 test('core C40: a shard without a majority answers no query, export or request for its summary', async () => {
   const { cluster, db, run } = await shardedBank({ shards: 1, members: IDS });

@@ -1,7 +1,7 @@
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { collect, shardedBank } from './sharded-cluster.js';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { collect, shardedBank } from './sharded-cluster.ts';
 
 const withIds = defineSharded({
   ...bank,

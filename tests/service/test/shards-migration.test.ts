@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { gate } from './scenario.js';
-import { shardedBank } from './sharded-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { gate } from './scenario.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const warning = (code: string, text: string) => ({ code, detail: expect.stringContaining(text) });
 

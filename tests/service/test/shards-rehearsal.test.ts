@@ -3,10 +3,10 @@ import type { DefinedSharded } from '@dsys/core/shards';
 import * as paxos from '@dsys/paxos/shards-testing';
 import * as raft from '@dsys/raft/shards-testing';
 import { expect, test } from 'vitest';
-import { shardReplayOf } from '../../../packages/core/src/service/testing/replay-shard.js';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { shardedBank } from './sharded-cluster.js';
-import { virtualTime } from './virtual-cluster.js';
+import { shardReplayOf } from '../../../packages/core/src/service/testing/replay-shard.ts';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const withPoints = { ...bank, initial: () => ({ balance: 0, points: 0 }) };
 const withBonus = { ...bank, initial: () => ({ balance: 10 }) };

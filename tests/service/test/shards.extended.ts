@@ -8,10 +8,10 @@ import { restoreCluster } from '@dsys/raft/driver';
 import { connectSharded, replicateShard } from '@dsys/raft/shards';
 import { openLog } from '@dsys/wal/file';
 import { expect, onTestFinished, test } from 'vitest';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { collect, shardedBank } from './sharded-cluster.js';
-import { secretOf } from './tcp-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { collect, shardedBank } from './sharded-cluster.ts';
+import { secretOf } from './tcp-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const TIMEOUT_MS = 600_000;
 const keysFrom = (first: number, count: number) => Array.from({ length: count }, (_, i) => `account ${first + i}`);

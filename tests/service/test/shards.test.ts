@@ -1,7 +1,7 @@
 import { defineSharded } from '@dsys/core/shards';
 import { describe, expect, test } from 'vitest';
-import { bank, bankInCents } from '../sharded-bank.js';
-import { collect, shardedBank } from './sharded-cluster.js';
+import { bank, bankInCents } from '../sharded-bank.ts';
+import { collect, shardedBank } from './sharded-cluster.ts';
 
 const IDLE = { state: 'open', lockedKeys: 0, decisions: 0, waitingCalls: 0 };
 const notApplied = (code: string, text = '') => ({ name: 'NotApplied', code, message: expect.stringContaining(text) });

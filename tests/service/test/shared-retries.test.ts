@@ -1,7 +1,7 @@
 /** Queries share their retries during an outage. Failing ones must not hold up a valid one. */
 import { expect, test } from 'vitest';
-import { refusal, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { refusal, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 test("a client's valid query does not wait behind others that all members keep refusing", async () => {
   const s = await scenario('Raft');

@@ -1,10 +1,10 @@
 /** What the savepoints of our sketches show is part of stored digests, so it must not change within a digest version. */
 import { seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { CommandRunner } from '../../../packages/core/src/replicated/command-runner.js';
-import { handlersOf } from '../../../packages/core/src/replicated/definition.js';
-import { DIGEST_VERSION, NO_WRITES, withValue } from '../../../packages/core/src/replicated/digest.js';
-import { KINDS, type Kind } from './sketches.js';
+import { CommandRunner } from '../../../packages/core/src/replicated/command-runner.ts';
+import { handlersOf } from '../../../packages/core/src/replicated/definition.ts';
+import { DIGEST_VERSION, NO_WRITES, withValue } from '../../../packages/core/src/replicated/digest.ts';
+import { KINDS, type Kind } from './sketches.ts';
 
 const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
 

@@ -7,8 +7,8 @@ import { below, pick, type Random, seededRandom } from '@dsys/core';
 import { ManualClock } from '@dsys/core/driver';
 import { testCluster } from '@dsys/raft/service-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type Call, KINDS, type Kind } from './sketches.js';
-import { virtualTime } from './virtual-cluster.js';
+import { type Call, KINDS, type Kind } from './sketches.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 1);
 const SEEDS = Array.from({ length: Number(process.env['DSYS_SEEDS'] ?? 4) }, (_, i) => FIRST_SEED + i);

@@ -1,6 +1,6 @@
 /** Each kind of event wakes the background tasks of a member that has been idle. */
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   test.each([

@@ -1,9 +1,9 @@
 /** A batch of slow calls takes several time slices. Nothing may see half of it, and its readers must not starve. */
 import { describe, expect, test } from 'vitest';
-import { INTERNAL } from '../../../packages/core/src/service/client/calls.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
-import { times, workload } from './workload.js';
+import { INTERNAL } from '../../../packages/core/src/service/client/calls.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
+import { times, workload } from './workload.ts';
 
 const BATCH = 16;
 

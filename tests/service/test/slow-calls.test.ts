@@ -7,12 +7,12 @@ import { defineSharded } from '@dsys/raft/shards';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { shardedHandlersOf, shardService } from '../../../packages/core/src/replicated/shards/definition.js';
-import { clientOf } from '../../../packages/core/src/shards/client.js';
-import { Connections } from '../../../packages/core/src/shards/connections.js';
-import { startShardMember } from '../../../packages/core/src/shards/member.js';
-import { narrowLinks } from './narrow-cluster.js';
-import { IDS } from './virtual-cluster.js';
+import { shardedHandlersOf, shardService } from '../../../packages/core/src/replicated/shards/definition.ts';
+import { clientOf } from '../../../packages/core/src/shards/client.ts';
+import { Connections } from '../../../packages/core/src/shards/connections.ts';
+import { startShardMember } from '../../../packages/core/src/shards/member.ts';
+import { narrowLinks } from './narrow-cluster.ts';
+import { IDS } from './virtual-cluster.ts';
 
 type Links = ReturnType<typeof narrowLinks>;
 

@@ -1,9 +1,9 @@
 /** Commands that take time on the event loop. They advance the virtual clock. */
 import { describe, expect, test } from 'vitest';
-import { customMachine } from './custom-machine.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
-import { times, workload } from './workload.js';
+import { customMachine } from './custom-machine.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
+import { times, workload } from './workload.ts';
 
 /** Calls with different signals get separate log entries. */
 const alone = (db) => db.with({ signal: new AbortController().signal }).call;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { customPayload } from '../../../packages/core/src/replicated/log-format.js';
-import { deadlineIn } from '../../../packages/core/src/service/deadline.js';
-import { customMachine } from './custom-machine.js';
-import { gate, PROTOCOL_NAMES, scenario } from './scenario.js';
+import { customPayload } from '../../../packages/core/src/replicated/log-format.ts';
+import { deadlineIn } from '../../../packages/core/src/service/deadline.ts';
+import { customMachine } from './custom-machine.ts';
+import { gate, PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 const MIB = 2 ** 20;
 

@@ -1,8 +1,8 @@
 /** Snapshots on request, at `close()` and as the log grows, and members whose state takes long to encode. */
 
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.js';
-import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { serveAtLevel6 } from './old-level.ts';
+import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 type State = typeof counter.state;
 const withAdd = (add: (state: State, n: number) => number) => ({ commands: { ...counter.commands, add } });

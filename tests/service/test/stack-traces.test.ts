@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import * as pbft from '@dsys/pbft/service-testing';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 // Both errors have the same message.
 const misspeltLeft = (state) => state.thing.push(1);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { gate, PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { gate, PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 describe.each(PROTOCOL_NAMES)('start-up on %s', (protocol) => {
   test.each(IDS)('no member starts before the initial members are durable on %s', async (slow) => {

@@ -3,8 +3,8 @@ import { type Commands, defineService, original, type Queries } from '@dsys/core
 import * as paxos from '@dsys/paxos/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { currencies, currenciesOnly, depositV2, first, fragile } from './ledger.js';
-import { virtualTime } from './virtual-cluster.js';
+import { currencies, currenciesOnly, depositV2, first, fragile } from './ledger.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 type State = { items: unknown[] };
 

@@ -3,7 +3,7 @@ import { connect as connectSocket, createServer } from 'node:net';
 import { join } from 'node:path';
 import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { secretOf, setup } from './tcp-cluster.js';
+import { secretOf, setup } from './tcp-cluster.ts';
 
 describe('a service over TCP', () => {
   test('with a secret, members and clients work, and wrong credentials and names are rejected', async () => {

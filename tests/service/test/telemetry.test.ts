@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
 
 const linesOf = (s: Scenario, message: string, node: string) =>
   s.logs

@@ -5,8 +5,8 @@ import * as pbft from '@dsys/pbft/service-testing';
 import { rehearseUpgrade, testCluster } from '@dsys/raft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { virtualTime } from './virtual-cluster.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const day = (number: number) => new Temporal.PlainDate(2030, 1, number);
 const temporalValues = (): object[] => [

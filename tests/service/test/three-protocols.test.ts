@@ -5,7 +5,7 @@ import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { virtualTime } from './virtual-cluster.js';
+import { virtualTime } from './virtual-cluster.ts';
 
 const newSketch = () => HyperLogLog.create({ precision: 10 });
 const shop = defineService({

@@ -2,7 +2,7 @@
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { PROTOCOLS } from './virtual-cluster.js';
+import { PROTOCOLS } from './virtual-cluster.ts';
 
 const ZONED = ['zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
 const REFUSAL = "Pass a time zone, as in Temporal.Now.plainDateISO('UTC')";

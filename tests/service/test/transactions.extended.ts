@@ -7,8 +7,8 @@ import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { PAYMENTS } from './payments.js';
-import { virtualTime } from './virtual-cluster.js';
+import { PAYMENTS } from './payments.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const PROTOCOLS = { Raft: raft, 'Multi-Paxos': paxos, PBFT: pbft };
 

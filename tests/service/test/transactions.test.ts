@@ -7,11 +7,11 @@ import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { defineSharded } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { bank } from '../sharded-bank.js';
-import { serveAtLevel6 } from './old-level.js';
-import { PAYMENTS } from './payments.js';
-import { shardedBank } from './sharded-cluster.js';
-import { virtualTime } from './virtual-cluster.js';
+import { bank } from '../sharded-bank.ts';
+import { serveAtLevel6 } from './old-level.ts';
+import { PAYMENTS } from './payments.ts';
+import { shardedBank } from './sharded-cluster.ts';
+import { virtualTime } from './virtual-cluster.ts';
 
 const NESTED_CALL = 'A command cannot make a call';
 const initial = () => ({ ada: 100, bob: 0, queue: [1, 2], users: new Map() });

@@ -3,9 +3,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { BloomFilter } from '@dsys/bloom';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, test } from 'vitest';
-import { INTERNAL } from '../../../packages/core/src/service/client/calls.js';
-import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.js';
-import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.js';
+import { INTERNAL } from '../../../packages/core/src/service/client/calls.ts';
+import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.ts';
+import { IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const REFUSED = { name: 'NotApplied', code: 'rejected', message: expect.stringContaining('is not deterministic') };
 

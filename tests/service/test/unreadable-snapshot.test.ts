@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 
 describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
   const takenOn = (storage) => storage.disk.snapshots.list().flatMap(({ name }) => name.match(/^taken.*/) ?? []);

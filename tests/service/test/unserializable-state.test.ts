@@ -1,9 +1,9 @@
 /** Before transactions, a command has stored a `Buffer`, which a snapshot cannot hold. */
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.js';
-import { PROTOCOL_NAMES, scenario } from './scenario.js';
-import { IDS } from './virtual-cluster.js';
+import { serveAtLevel6 } from './old-level.ts';
+import { PROTOCOL_NAMES, scenario } from './scenario.ts';
+import { IDS } from './virtual-cluster.ts';
 
 const same = (value) => value;
 const ledger = (store = same, read = same) => ({

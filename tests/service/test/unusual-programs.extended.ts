@@ -4,7 +4,7 @@
  */
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { add, PLAN, type Untyped, Workbench } from './mistakes/workbench.js';
+import { add, PLAN, type Untyped, Workbench } from './mistakes/workbench.ts';
 
 interface Program {
   /** Returns the fields of the initial state. Each process calls it. */

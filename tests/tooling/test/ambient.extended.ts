@@ -6,8 +6,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { folder } from './fixture.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { folder } from './fixture.ts';
 
 const text = readFileSync(join(ROOT, 'ambient/universal.d.ts'), 'utf8');
 

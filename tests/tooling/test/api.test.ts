@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { api, differences } from '../../../scripts/check/api/api.js';
-import { apiReports } from '../../../scripts/check/api/report.js';
-import { readMembers } from '../../../scripts/check/workspace.js';
-import { type Files, folder, library, said } from './fixture.js';
+import { api, differences } from '../../../scripts/check/api/api.ts';
+import { apiReports } from '../../../scripts/check/api/report.ts';
+import { readMembers } from '../../../scripts/check/workspace.ts';
+import { type Files, folder, library, said } from './fixture.ts';
 
 /** Returns the report for a package with this `dist/index.d.ts`, without its header. */
 function reported(declarations: string, more: Files = {}): string {

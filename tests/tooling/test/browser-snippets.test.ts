@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { runsInBrowser } from '../../../scripts/check/snippets/browser.js';
-import { extract } from '../../../scripts/check/snippets/extract.js';
+import { runsInBrowser } from '../../../scripts/check/snippets/browser.ts';
+import { extract } from '../../../scripts/check/snippets/extract.ts';
 
 const RING = "import {\n  Ring,\n} from '@dsys/hashring';\n";
 const runs = (code: string, info = 'ts'): boolean =>

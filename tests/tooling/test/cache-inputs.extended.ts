@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { listFiles } from '../../../scripts/check/workspace.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { listFiles } from '../../../scripts/check/workspace.ts';
 
 // Turbo's `inputs` globs ignore .gitignore and follow links, so a glob over a workspace also matches its node_modules.
 test('in a built checkout, no cache key depends on an installed or generated file', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { withDependents } from '../../../scripts/check/build.js';
-import * as command from '../../../scripts/check/command.js';
-import { folder, library, repository } from './fixture.js';
+import { withDependents } from '../../../scripts/check/build.ts';
+import * as command from '../../../scripts/check/command.ts';
+import { folder, library, repository } from './fixture.ts';
 
 /** Runs the command on a repository of one package, in which a random number is drawn. */
 async function check(...args: string[]) {

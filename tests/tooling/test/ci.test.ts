@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { listFiles, readMembers } from '../../../scripts/check/workspace.js';
-import { hasExtendedTests, IGNORED_FOLDERS, isMutationTest } from '../../../vitest.tiers.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { listFiles, readMembers } from '../../../scripts/check/workspace.ts';
+import { hasExtendedTests, IGNORED_FOLDERS, isMutationTest } from '../../../vitest.tiers.ts';
 
 const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 const SETUP_MINUTES = 10;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
 
 const RELEASES = 'HEAD:tests/released/test/vectors';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bodiesHaveBraces } from '../../../scripts/check/conventions/braces.js';
-import { library, repository } from './fixture.js';
+import { bodiesHaveBraces } from '../../../scripts/check/conventions/braces.ts';
+import { library, repository } from './fixture.ts';
 
 const places = (file, code) => bodiesHaveBraces(repository(library('hash', { [file]: code }))).map(({ at }) => at);
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { decisionsAreLinked } from '../../../scripts/check/conventions/decisions.js';
-import { type Files, repository, said } from './fixture.js';
+import { decisionsAreLinked } from '../../../scripts/check/conventions/decisions.ts';
+import { type Files, repository, said } from './fixture.ts';
 
 const RECORDS = {
   'docs/decisions/README.md': '- [8. The log](0008-log.md)\n',

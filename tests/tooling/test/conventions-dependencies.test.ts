@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { dependenciesInImports } from '../../../scripts/check/conventions/imports.js';
-import { dependenciesInManifests } from '../../../scripts/check/conventions/manifests.js';
-import { ALLOWED_DEPENDENCIES } from '../../../scripts/check/dependencies.js';
-import { library, repository, said } from './fixture.js';
+import { dependenciesInImports } from '../../../scripts/check/conventions/imports.ts';
+import { dependenciesInManifests } from '../../../scripts/check/conventions/manifests.ts';
+import { ALLOWED_DEPENDENCIES } from '../../../scripts/check/dependencies.ts';
+import { library, repository, said } from './fixture.ts';
 
 const codec = library('codec');
 
@@ -169,7 +169,7 @@ describe('imports', () => {
   });
 
   test('its tests may run on an example, its sources may not', () => {
-    const line = "import { pingCounter } from '../../../examples/advanced/ping-counter/protocol.js';";
+    const line = "import { pingCounter } from '../../../examples/advanced/ping-counter/protocol.ts';";
     expect(importing('core', 'test/world.ts', line)).toEqual([]);
     expect(importing('core', 'src/world.ts', line)[0]).toContain('from outside packages/core');
   });

@@ -1,7 +1,7 @@
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { noClockTimerOrRandom, nondeterministicNames } from '../../../scripts/check/conventions/determinism.js';
-import { library, repository, said } from './fixture.js';
+import { noClockTimerOrRandom, nondeterministicNames } from '../../../scripts/check/conventions/determinism.ts';
+import { library, repository, said } from './fixture.ts';
 
 function names(code: string): string[] {
   return nondeterministicNames(ts.createSourceFile('a.ts', code, ts.ScriptTarget.Latest, true)).map((use) => use.name);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { linksResolve } from '../../../scripts/check/conventions/links.js';
-import { repository, said } from './fixture.js';
+import { linksResolve } from '../../../scripts/check/conventions/links.ts';
+import { repository, said } from './fixture.ts';
 
 const TARGETS = {
   'docs/b.md':

@@ -4,8 +4,8 @@ import {
   dependenciesHaveReasons,
   manifestsAreComplete,
   packedTestsDependOnAll,
-} from '../../../scripts/check/conventions/manifests.js';
-import { type Files, library, OWN_MANIFEST, repository, said } from './fixture.js';
+} from '../../../scripts/check/conventions/manifests.ts';
+import { type Files, library, OWN_MANIFEST, repository, said } from './fixture.ts';
 
 function complaints(files: Files): string[] {
   return said(manifestsAreComplete(repository(files)));

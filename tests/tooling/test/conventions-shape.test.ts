@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { noMachinePaths } from '../../../scripts/check/conventions/machine-paths.js';
-import { equivalentMutantsExist, mutantsApply } from '../../../scripts/check/conventions/mutants.js';
-import { sourcesHaveShape } from '../../../scripts/check/conventions/shape.js';
-import { testsAllRun } from '../../../scripts/check/conventions/tests.js';
-import { readRepository } from '../../../scripts/check/workspace.js';
-import { folder, library, repository, said } from './fixture.js';
+import { noMachinePaths } from '../../../scripts/check/conventions/machine-paths.ts';
+import { equivalentMutantsExist, mutantsApply } from '../../../scripts/check/conventions/mutants.ts';
+import { sourcesHaveShape } from '../../../scripts/check/conventions/shape.ts';
+import { testsAllRun } from '../../../scripts/check/conventions/tests.ts';
+import { readRepository } from '../../../scripts/check/workspace.ts';
+import { folder, library, repository, said } from './fixture.ts';
 
 function shape(file: string, code: string): string[] {
   return said(sourcesHaveShape(repository(library('hash', { [file]: code }))));

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { testIdsAreDefined } from '../../../scripts/check/conventions/test-ids.js';
-import { library, repository, said } from './fixture.js';
+import { testIdsAreDefined } from '../../../scripts/check/conventions/test-ids.ts';
+import { library, repository, said } from './fixture.ts';
 
 const findings = (code) =>
   said(

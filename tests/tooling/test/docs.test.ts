@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { docs } from '../../../scripts/check/docs.js';
-import { type Files, folder, said } from './fixture.js';
+import { docs } from '../../../scripts/check/docs.ts';
+import { type Files, folder, said } from './fixture.ts';
 
 const root: Files = {
   'package.json': { name: 'root', private: true, packageManager: 'pnpm@12.31.0' },

@@ -2,9 +2,9 @@
 import { cpSync, readFileSync, unlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { output, program, ROOT } from '../../../scripts/check/program.js';
+import { output, program, ROOT } from '../../../scripts/check/program.ts';
 import { pnpmHome, toolEnvironment } from '../../../scripts/spawn.mjs';
-import { folder } from './fixture.js';
+import { folder } from './fixture.ts';
 
 /** The search path without the pnpm of this checkout. */
 const PATH = toolEnvironment(ROOT)

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Finding } from '../../../scripts/check/check.js';
-import { ROOT } from '../../../scripts/check/program.js';
-import { type Repository, readRepository } from '../../../scripts/check/workspace.js';
-import { INSTALL_COMMANDS } from '../../../scripts/release/install-text.js';
+import type { Finding } from '../../../scripts/check/check.ts';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { type Repository, readRepository } from '../../../scripts/check/workspace.ts';
+import { INSTALL_COMMANDS } from '../../../scripts/release/install-text.ts';
 
 /** Path → content; an object is written as JSON. */
 export type Files = Readonly<Record<string, string | object>>;

@@ -1,10 +1,10 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { oneInstallCommand } from '../../../scripts/check/conventions/install-instructions.js';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { INSTALL_COMMANDS, withNpmInstall } from '../../../scripts/release/install-text.js';
-import { folder, library, repository, said } from './fixture.js';
+import { oneInstallCommand } from '../../../scripts/check/conventions/install-instructions.ts';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { INSTALL_COMMANDS, withNpmInstall } from '../../../scripts/release/install-text.ts';
+import { folder, library, repository, said } from './fixture.ts';
 
 describe('install instructions', () => {
   const findings = (file: string, text: string) => said(oneInstallCommand(repository({ [file]: text })));

@@ -1,11 +1,11 @@
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { conventions } from '../../../scripts/check/conventions/conventions.js';
-import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
-import { extract } from '../../../scripts/check/snippets/extract.js';
-import { newPackage } from '../../../scripts/new-package/write.js';
-import { emptyFolder, said } from './fixture.js';
+import { conventions } from '../../../scripts/check/conventions/conventions.ts';
+import { type Ended, program, ROOT } from '../../../scripts/check/program.ts';
+import { extract } from '../../../scripts/check/snippets/extract.ts';
+import { newPackage } from '../../../scripts/new-package/write.ts';
+import { emptyFolder, said } from './fixture.ts';
 
 const DESCRIPTION = 'Counts what nobody else counts, one byte at a time.';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { contents, packages, sourcesShipOnce, workspaceOnlyFields } from '../../../scripts/check/packages.js';
-import { folder, library, said } from './fixture.js';
+import { contents, packages, sourcesShipOnce, workspaceOnlyFields } from '../../../scripts/check/packages.ts';
+import { folder, library, said } from './fixture.ts';
 
 const GOOD = [
   'package.json',

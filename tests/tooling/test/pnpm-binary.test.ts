@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, expect, test } from 'vitest';
-import { output, ROOT } from '../../../scripts/check/program.js';
+import { output, ROOT } from '../../../scripts/check/program.ts';
 import { pnpmBinaries, pnpmHome } from '../../../scripts/spawn.mjs';
 
 const modules = join(pnpmHome(ROOT).folder, 'node_modules');

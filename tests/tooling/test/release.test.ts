@@ -1,11 +1,11 @@
 import { command, describeWith } from '@dsys/machine-kit';
 import { describe, expect, test } from 'vitest';
-import { output, ROOT } from '../../../scripts/check/program.js';
-import { published, readMembers, runtimeDependencies, withDependencies } from '../../../scripts/check/workspace.js';
-import { requireReleaseCommit, requireRepository } from '../../../scripts/release/checkout.js';
-import { linkedToRepository } from '../../../scripts/release/repository-links.js';
-import { readSettings } from '../../../scripts/release/settings.js';
-import { folder } from './fixture.js';
+import { output, ROOT } from '../../../scripts/check/program.ts';
+import { published, readMembers, runtimeDependencies, withDependencies } from '../../../scripts/check/workspace.ts';
+import { requireReleaseCommit, requireRepository } from '../../../scripts/release/checkout.ts';
+import { linkedToRepository } from '../../../scripts/release/repository-links.ts';
+import { readSettings } from '../../../scripts/release/settings.ts';
+import { folder } from './fixture.ts';
 
 const hostedAt = (repository) => folder({ 'package.json': { repository } });
 

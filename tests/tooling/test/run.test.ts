@@ -1,10 +1,10 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { type Ended, program, ROOT } from '../../../scripts/check/program.js';
-import { published, readMembers } from '../../../scripts/check/workspace.js';
+import { type Ended, program, ROOT } from '../../../scripts/check/program.ts';
+import { published, readMembers } from '../../../scripts/check/workspace.ts';
 import { pnpmBinaries, pnpmHome } from '../../../scripts/spawn.mjs';
-import { type Files, folder } from './fixture.js';
+import { type Files, folder } from './fixture.ts';
 
 beforeEach(({ skip }) => skip(process.platform === 'win32', 'the fake pnpm and turbo are shell scripts'));
 

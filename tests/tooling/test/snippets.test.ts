@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { extract, extractExamples, outputMismatches, promises } from '../../../scripts/check/snippets/extract.js';
-import { snippets } from '../../../scripts/check/snippets/snippets.js';
-import { folder, said } from './fixture.js';
+import { extract, extractExamples, outputMismatches, promises } from '../../../scripts/check/snippets/extract.ts';
+import { snippets } from '../../../scripts/check/snippets/snippets.ts';
+import { folder, said } from './fixture.ts';
 
 const fence = '```';
 

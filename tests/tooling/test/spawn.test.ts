@@ -1,9 +1,9 @@
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { readRepository } from '../../../scripts/check/workspace.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { readRepository } from '../../../scripts/check/workspace.ts';
 import { invocation, toolEnvironment } from '../../../scripts/spawn.mjs';
-import { type Files, folder } from './fixture.js';
+import { type Files, folder } from './fixture.ts';
 
 describe('on Windows', () => {
   function start(files: Files, args: readonly string[]) {

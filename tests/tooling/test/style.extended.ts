@@ -1,10 +1,10 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ROOT } from '../../../scripts/check/program.js';
-import { sizes } from '../../../scripts/check/sizes.js';
-import { style } from '../../../scripts/check/style.js';
-import { type Files, folder, library, said } from './fixture.js';
+import { ROOT } from '../../../scripts/check/program.ts';
+import { sizes } from '../../../scripts/check/sizes.ts';
+import { style } from '../../../scripts/check/style.ts';
+import { type Files, folder, library, said } from './fixture.ts';
 
 const root = {
   'package.json': {

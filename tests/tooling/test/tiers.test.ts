@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { selectTiers } from '../../../vitest.tiers.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { selectTiers } from '../../../vitest.tiers.ts';
 
 test.each([
   [[], [], ['short']],

@@ -2,8 +2,8 @@
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { emptyFolder } from './fixture.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { emptyFolder } from './fixture.ts';
 
 const { root, discard } = emptyFolder();
 const LOWER = 'packages/lower';

@@ -1,8 +1,8 @@
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { output, program, ROOT } from '../../../scripts/check/program.js';
-import { folder } from './fixture.js';
+import { output, program, ROOT } from '../../../scripts/check/program.ts';
+import { folder } from './fixture.ts';
 
 const REFERENCE = join(ROOT, '.reference');
 const TIMEOUT_MS = 600_000;

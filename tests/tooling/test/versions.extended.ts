@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.js';
-import { published, readMembers } from '../../../scripts/check/workspace.js';
-import { folder } from './fixture.js';
+import { program, ROOT } from '../../../scripts/check/program.ts';
+import { published, readMembers } from '../../../scripts/check/workspace.ts';
+import { folder } from './fixture.ts';
 
 test('a minor change of one package raises all packages, including a new one, to the next minor version', async () => {
   const members = readMembers(ROOT);

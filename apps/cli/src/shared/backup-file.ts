@@ -7,13 +7,13 @@ import { dirname, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Option } from 'commander';
-import { numberOption } from './command.js';
-import type { Context } from './context.js';
-import { CommandError, inputError, usageError } from './exit.js';
-import { cannotRead, syncFolder } from './file.js';
-import { type Operators, reasonOf, type StatusAtLeast } from './operators.js';
-import { startProgress } from './progress.js';
-import { byteSize } from './table.js';
+import { numberOption } from './command.ts';
+import type { Context } from './context.ts';
+import { CommandError, inputError, usageError } from './exit.ts';
+import { cannotRead, syncFolder } from './file.ts';
+import { type Operators, reasonOf, type StatusAtLeast } from './operators.ts';
+import { startProgress } from './progress.ts';
+import { byteSize } from './table.ts';
 
 export interface BackupTimeout {
   /** Maximum time without progress, in seconds. */

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { Context } from './context.js';
-import { usageError } from './exit.js';
+import type { Context } from './context.ts';
+import { usageError } from './exit.ts';
 
 /** A command as data: its operands and options, its output, and examples. Every command has `--json`. */
 export interface CommandSpec<Options> {

@@ -1,6 +1,6 @@
 import { Option } from 'commander';
-import type { Context } from './context.js';
-import { usageError } from './exit.js';
+import type { Context } from './context.ts';
+import { usageError } from './exit.ts';
 
 /** The option `--yes`, for commands that ask before an irreversible change. */
 export const yesOption = (): Option => new Option('--yes', 'skip the confirmation prompt');

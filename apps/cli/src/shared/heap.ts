@@ -1,6 +1,6 @@
 /** Refuses work that would exhaust the JavaScript heap. V8 would abort the process, which cannot be caught. */
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
-import { inputError } from './exit.js';
+import { inputError } from './exit.ts';
 
 /** The heap that a command needs without input. */
 const RESERVED_BYTES = 10 * 2 ** 20;

@@ -1,8 +1,8 @@
 /** Writes drawings into files. */
 import { Option } from 'commander';
-import type { Context } from './context.js';
-import { inputError } from './exit.js';
-import { writeWhole } from './file.js';
+import type { Context } from './context.ts';
+import { inputError } from './exit.ts';
+import { writeWhole } from './file.ts';
 
 /** The option `--html`, with a description of the drawing. */
 export const htmlOption = (description: string): Option => new Option('--html <file>', description);

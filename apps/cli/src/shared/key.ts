@@ -1,6 +1,6 @@
 import { maskAddressesIn } from '@dsys/codec';
 import { Option } from 'commander';
-import { inputError } from './exit.js';
+import { inputError } from './exit.ts';
 
 /** A key as `@dsys/hash` takes it. */
 export type KeyValue = Uint8Array | bigint;

@@ -1,9 +1,9 @@
 /** The bytes that a line must not have, because they show that its file is not what the command takes it for. */
 import { isUtf8 } from 'node:buffer';
-import { type CommandError, inputError } from './exit.js';
-import { showText } from './key.js';
-import { CARRIAGE_RETURN } from './packed-lines.js';
-import { NOT_TEXT_HINT } from './text.js';
+import { type CommandError, inputError } from './exit.ts';
+import { showText } from './key.ts';
+import { CARRIAGE_RETURN } from './packed-lines.ts';
+import { NOT_TEXT_HINT } from './text.ts';
 
 export interface LineRules {
   /** What a line may have: any bytes (the default), any except NUL, or UTF-8 without NUL. */

@@ -1,9 +1,9 @@
 /** Admin API client for a replicated log. Routes leader-only requests to the leader. */
-import type { Context } from './context.js';
-import { inputError } from './exit.js';
-import { showText } from './key.js';
-import { type Found, noneReached, type OperatorOptions, Operators, type StatusAtLeast } from './operators.js';
-import type { Health } from './status.js';
+import type { Context } from './context.ts';
+import { inputError } from './exit.ts';
+import { showText } from './key.ts';
+import { type Found, noneReached, type OperatorOptions, Operators, type StatusAtLeast } from './operators.ts';
+import type { Health } from './status.ts';
 
 /** The part of a status that every node of a log has. */
 export interface LogStatus extends StatusAtLeast {

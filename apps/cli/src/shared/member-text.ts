@@ -1,5 +1,5 @@
-import { usageError } from './exit.js';
-import { showAddress } from './key.js';
+import { usageError } from './exit.ts';
+import { showAddress } from './key.ts';
 
 /**
  * Refuses two members that have run together, such as `n1=a:7000n2=b:7000`. An ID may contain `=`, so the first member

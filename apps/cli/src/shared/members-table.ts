@@ -1,6 +1,6 @@
-import type { Context } from './context.js';
-import { showAddress, showText } from './key.js';
-import { count, table } from './table.js';
+import type { Context } from './context.ts';
+import { showAddress, showText } from './key.ts';
+import { count, table } from './table.ts';
 
 /** A member of a log, as its leader lists it. */
 interface Member {

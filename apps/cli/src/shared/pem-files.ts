@@ -1,6 +1,6 @@
 /** The certificate and key files of the flags `--cert`, `--key` and `--ca`. */
-import { usageError } from './exit.js';
-import { readText } from './text-file.js';
+import { usageError } from './exit.ts';
+import { readText } from './text-file.ts';
 
 type PemName = 'cert' | 'key' | 'ca';
 

@@ -1,6 +1,6 @@
 import { type Options, SingleBar } from 'cli-progress';
-import type { Io } from './io.js';
-import { showText } from './key.js';
+import type { Io } from './io.ts';
+import { showText } from './key.ts';
 
 /** Shows progress while a long input is read: only on stderr, only on a terminal, and only after a second. */
 export interface Progress {

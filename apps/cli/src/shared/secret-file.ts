@@ -1,6 +1,6 @@
 /** Reads files with secrets, passwords and tokens, as editors and configuration tools save them. */
-import { usageError } from './exit.js';
-import { readText } from './text-file.js';
+import { usageError } from './exit.ts';
+import { readText } from './text-file.ts';
 
 /** A line that is not blank. `number` starts at 1. */
 interface Line {

@@ -1,5 +1,5 @@
 /** Quoting for the commands that the CLI suggests. */
-import { showText } from './key.js';
+import { showText } from './key.ts';
 
 /** Formats a text as one argument for a POSIX shell. */
 export const shellWord = (text: string): string =>

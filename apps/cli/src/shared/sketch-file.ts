@@ -1,12 +1,12 @@
 import { type DecodeError, isDecodeError } from '@dsys/codec';
 import { Option } from 'commander';
-import type { Context } from './context.js';
-import { type CommandError, inputError } from './exit.js';
-import { writeWhole } from './file.js';
-import { showKey } from './key.js';
-import { peekSource } from './peek.js';
-import { shellWord } from './shell-word.js';
-import { Source } from './source.js';
+import type { Context } from './context.ts';
+import { type CommandError, inputError } from './exit.ts';
+import { writeWhole } from './file.ts';
+import { showKey } from './key.ts';
+import { peekSource } from './peek.ts';
+import { shellWord } from './shell-word.ts';
+import { Source } from './source.ts';
 
 /** Largest sketch that is read, in bytes. A Bloom filter of 2^32 bits has half a gigabyte. */
 export const MAX_SKETCH_BYTES: number = 1024 * 2 ** 20;

@@ -1,10 +1,10 @@
 /** The output and exit code that all `dsys … status` commands share. */
 import { maskAddress } from '@dsys/codec';
-import type { Context } from './context.js';
-import { EXIT } from './exit.js';
-import { showText } from './key.js';
-import type { Found, StatusAtLeast } from './operators.js';
-import { type Column, table } from './table.js';
+import type { Context } from './context.ts';
+import { EXIT } from './exit.ts';
+import { showText } from './key.ts';
+import type { Found, StatusAtLeast } from './operators.ts';
+import { type Column, table } from './table.ts';
 
 /** Longer reasons, which usually include a remedy, are cut short in the table, and follow it in full. */
 const MAX_CELL_LENGTH = 100;

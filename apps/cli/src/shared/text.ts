@@ -1,7 +1,7 @@
 /** Turns the bytes of a stream into UTF-8. */
 import { isAscii } from 'node:buffer';
-import { inputError } from './exit.js';
-import { peekSource } from './peek.js';
+import { inputError } from './exit.ts';
+import { peekSource } from './peek.ts';
 
 /** The remedy for a file that is not text, or is UTF-16 without a byte order mark. Both contain NUL bytes. */
 export const NOT_TEXT_HINT =

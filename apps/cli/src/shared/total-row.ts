@@ -1,5 +1,5 @@
-import { inputError } from './exit.js';
-import { type KeyValue, showKey } from './key.js';
+import { inputError } from './exit.ts';
+import { type KeyValue, showKey } from './key.ts';
 
 /** Whether a cell is the usual label of a table's sum. */
 export const isTotalLabel = (text: string): boolean => /^(?:grand )?(?:total|sum)s?:?$/i.test(text);

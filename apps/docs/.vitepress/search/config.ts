@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto';
 import type { Options } from 'minisearch';
 import type { DefaultTheme, Plugin } from 'vitepress';
-import { isOfMainExport } from '../../build/main-exports.js';
-import { sectionsOf } from './sections.js';
-import { termsOf, wordsOf } from './terms.js';
+import { isOfMainExport } from '../../build/main-exports.ts';
+import { sectionsOf } from './sections.ts';
+import { termsOf, wordsOf } from './terms.ts';
 
 /** A section, as VitePress adds it to the index. */
 interface Document {

@@ -7,9 +7,9 @@
  */
 import type MiniSearch from 'minisearch';
 import type { SearchOptions } from 'minisearch';
-import { type Hit, namedBy } from './names.js';
-import { synonymsOf } from './synonyms.js';
-import { isStopWord, isVague, partsOf, stemOf, wordsOf } from './terms.js';
+import { type Hit, namedBy } from './names.ts';
+import { synonymsOf } from './synonyms.ts';
+import { isStopWord, isVague, partsOf, stemOf, wordsOf } from './terms.ts';
 
 /** A word of the query. */
 interface Word {

@@ -1,5 +1,5 @@
 /** Words that a question and its answer use for the same thing, as "server" and "member" in "add a server". */
-import { stemOf } from './terms.js';
+import { stemOf } from './terms.ts';
 
 const GROUPS = [
   'node member server machine instance',

@@ -1,6 +1,6 @@
 /** Loads the metadata that only generated pages need; see `../lazy-metadata.ts`. */
 import { withBase } from 'vitepress';
-import { GENERATED_FOLDERS } from '../../build/generated-folders.js';
+import { GENERATED_FOLDERS } from '../../build/generated-folders.ts';
 
 declare const __VP_HASH_MAP__: Record<string, string>;
 

@@ -2,12 +2,12 @@
 import type { Theme } from 'vitepress';
 import DefaultTheme from 'vitepress/theme-without-fonts';
 import { markRaw, toRaw } from 'vue';
-import { isGenerated } from '../../build/generated-folders.js';
+import { isGenerated } from '../../build/generated-folders.ts';
 import WidgetFigure from '../../demos/widgets/WidgetFigure.vue';
-import { useCodeBlocks } from '../../runner/buttons.js';
+import { useCodeBlocks } from '../../runner/buttons.ts';
 import DemoPage from './components/DemoPage.vue';
 import Landing from './components/Landing.vue';
-import { loadMetadataFor } from './generated-pages.js';
+import { loadMetadataFor } from './generated-pages.ts';
 import './style/fonts.css';
 import './style/tokens.css';
 import './style/site.css';

@@ -3,7 +3,7 @@
  * the page does not load the package.
  */
 import { build } from 'esbuild';
-import { arcsOf } from '../../demos/hashring/picture.js';
+import { arcsOf } from '../../demos/hashring/picture.ts';
 
 export interface RingPicture {
   readonly arcs: readonly { readonly start: number; readonly end: number; readonly slot: number }[];

@@ -1,5 +1,5 @@
 /** The functions that `search/config.ts` adds to VitePress's search box. */
-export { rank } from '../search/ranking.js';
+export { rank } from '../search/ranking.ts';
 
 /** Adds the type and description of each option and field to a page's excerpts, which are HTML by anchor. */
 export function addRowExcerpts(page: Element, excerpts: Map<string, string>): void {

@@ -1,8 +1,8 @@
 /** Looks for a false negative in a filter that is small enough to draw, and measures the error rate of a large one. */
 import { xxh32 } from '@dsys/hash';
-import { number, percent, quoted } from '../../demos/kit/format.js';
-import { type Check, fail, isIntegerIn, reject, type Solution, show } from '../worker/solution.js';
-import { range } from './range.js';
+import { number, percent, quoted } from '../../demos/kit/format.ts';
+import { type Check, fail, isIntegerIn, reject, type Solution, show } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 const WORDS = ['ant', 'bee', 'cat', 'dog', 'eel', 'fox', 'gnu', 'hen', 'owl', 'pig', 'rat', 'yak'];
 const KEYS = range(1_000).map((i) => `user:${i}`);

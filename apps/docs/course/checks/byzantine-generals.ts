@@ -1,11 +1,11 @@
 /** Runs the oral-messages protocol with the reader's decision, against everything that one traitor can do. */
 import { exploreAll, type OralState, oralMessages } from '@dsys/generals';
-import type { OrderExecution } from '../../demos/generals/execution.js';
-import { ORDERS, type Order } from '../../demos/generals/state.js';
-import { number } from '../../demos/kit/format.js';
-import type { Counterexample } from '../model.js';
-import { type Check, reject, type Solution, show } from '../worker/solution.js';
-import { range } from './range.js';
+import type { OrderExecution } from '../../demos/generals/execution.ts';
+import { ORDERS, type Order } from '../../demos/generals/state.ts';
+import { number } from '../../demos/kit/format.ts';
+import type { Counterexample } from '../model.ts';
+import { type Check, reject, type Solution, show } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 const COMMANDER = 0;
 

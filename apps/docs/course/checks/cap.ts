@@ -1,8 +1,8 @@
 /** Tries the reader's quorum sizes in the worst case for each need. Replicas are alike, so only their number matters. */
-import { counted } from '../../demos/kit/format.js';
-import type { Cell, Picture } from '../model.js';
-import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.js';
-import { range } from './range.js';
+import { counted } from '../../demos/kit/format.ts';
+import type { Cell, Picture } from '../model.ts';
+import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 interface Quorums {
   readonly n: number;

@@ -1,8 +1,8 @@
 /** Checks the lookup on a ring that is small enough to draw, and the balance of virtual nodes on a 32-bit ring. */
 import { xxh32 } from '@dsys/hash';
-import { number, percent } from '../../demos/kit/format.js';
-import { type Check, isIntegerIn, isList, reject, type Solution } from '../worker/solution.js';
-import { range } from './range.js';
+import { number, percent } from '../../demos/kit/format.ts';
+import { type Check, isIntegerIn, isList, reject, type Solution } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 const NODES = ['A', 'B', 'C', 'D', 'E'];
 const SMALL_RINGS = [[10, 35, 60], [10, 35, 60, 85], [0, 21, 47, 72, 99], [40]];

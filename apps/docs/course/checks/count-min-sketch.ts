@@ -1,9 +1,9 @@
 /** Compares the reader's estimates with the true counts, in small sketches with many collisions. */
 import { xxh32 } from '@dsys/hash';
-import { counted, number } from '../../demos/kit/format.js';
-import type { Picture } from '../model.js';
-import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.js';
-import { range } from './range.js';
+import { counted, number } from '../../demos/kit/format.ts';
+import type { Picture } from '../model.ts';
+import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 const WIDTH = 8;
 const SKETCHES = 30;

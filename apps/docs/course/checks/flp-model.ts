@@ -5,7 +5,7 @@
  * all bits, but not the coins of that round. Nodes that have decided keep taking part, and their decision is final.
  */
 import type { Bit } from '@dsys/generals';
-import type { Solution } from '../worker/solution.js';
+import type { Solution } from '../worker/solution.ts';
 
 export const IDS = ['A', 'B', 'C'];
 const BITS: readonly Bit[] = [0, 1];

@@ -5,9 +5,9 @@
  * the coins fall. The model is finite, so the adversary can prevent a decision with a probability above 0 exactly if a
  * trap is reachable. A mere cycle is not enough, because unlucky coins repeat forever only with probability 0.
  */
-import type { Cell, Picture, Step } from '../model.js';
-import { type Check, reject, type Solution } from '../worker/solution.js';
-import { IDS, INITIAL_STATES, keyOf, type Round, roundsFrom, type State } from './flp-model.js';
+import type { Cell, Picture, Step } from '../model.ts';
+import { type Check, reject, type Solution } from '../worker/solution.ts';
+import { IDS, INITIAL_STATES, keyOf, type Round, roundsFrom, type State } from './flp-model.ts';
 
 interface Visit {
   readonly state: State;

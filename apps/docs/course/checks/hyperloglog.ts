@@ -1,8 +1,8 @@
 /** Checks that a sketch of 16 registers depends only on the set of visitors, however they are repeated or merged. */
 import { xxh32 } from '@dsys/hash';
-import type { Picture } from '../model.js';
-import { type Check, fail, isList, reject, type Solution, show } from '../worker/solution.js';
-import { range } from './range.js';
+import type { Picture } from '../model.ts';
+import { type Check, fail, isList, reject, type Solution, show } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 type Registers = readonly number[];
 

@@ -1,14 +1,14 @@
-import type { Check } from '../worker/solution.js';
-import { bloomFilter } from './bloom-filter.js';
-import { byzantineGenerals } from './byzantine-generals.js';
-import { cap } from './cap.js';
-import { consistentHashing } from './consistent-hashing.js';
-import { countMinSketch } from './count-min-sketch.js';
-import { flp } from './flp.js';
-import { hyperloglog } from './hyperloglog.js';
-import { paxos } from './paxos.js';
-import { pbft } from './pbft.js';
-import { raft } from './raft.js';
+import type { Check } from '../worker/solution.ts';
+import { bloomFilter } from './bloom-filter.ts';
+import { byzantineGenerals } from './byzantine-generals.ts';
+import { cap } from './cap.ts';
+import { consistentHashing } from './consistent-hashing.ts';
+import { countMinSketch } from './count-min-sketch.ts';
+import { flp } from './flp.ts';
+import { hyperloglog } from './hyperloglog.ts';
+import { paxos } from './paxos.ts';
+import { pbft } from './pbft.ts';
+import { raft } from './raft.ts';
 
 /** The checks, by the name of their page. */
 export const CHECKS: Readonly<Record<string, Check>> = {

@@ -5,8 +5,8 @@
  * for a proposer to see two different votes, so the search has three proposers with one ballot each.
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import type { Step } from '../model.js';
-import { fail, isIntegerIn, type Solution, show } from '../worker/solution.js';
+import type { Step } from '../model.ts';
+import { fail, isIntegerIn, type Solution, show } from '../worker/solution.ts';
 
 export const ACCEPTORS = ['A', 'B', 'C'];
 /** The value that each proposer wants. Proposer `p` uses ballot `p + 1`. */

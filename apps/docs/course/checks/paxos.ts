@@ -1,8 +1,8 @@
 /** Checks that an undisturbed ballot chooses a value, and that no order of requests chooses two. */
 import { explore } from '@dsys/check';
-import { number } from '../../demos/kit/format.js';
-import type { Picture, Step } from '../model.js';
-import { type Check, reject, type Solution } from '../worker/solution.js';
+import { number } from '../../demos/kit/format.ts';
+import type { Picture, Step } from '../model.ts';
+import { type Check, reject, type Solution } from '../worker/solution.ts';
 import {
   ACCEPTORS,
   accept,
@@ -16,8 +16,8 @@ import {
   VALUES,
   type Vote,
   voteText,
-} from './paxos-model.js';
-import { replay } from './replay.js';
+} from './paxos-model.ts';
+import { replay } from './replay.ts';
 
 /** One proposer's ballot, with the acceptors that receive each of its two requests. */
 interface Attempt {

@@ -1,9 +1,9 @@
 /** Tries the reader's quorum against lying and silent replicas, and their client against every short series of replies. */
 import { explore, type Transition } from '@dsys/check';
-import { counted, number } from '../../demos/kit/format.js';
-import type { Cell, Picture } from '../model.js';
-import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.js';
-import { range } from './range.js';
+import { counted, number } from '../../demos/kit/format.ts';
+import type { Cell, Picture } from '../model.ts';
+import { type Check, isIntegerIn, reject, type Solution } from '../worker/solution.ts';
+import { range } from './range.ts';
 
 interface Reply {
   readonly from: string;

@@ -5,7 +5,7 @@
  * enough to lose an entry that was committed by counting its copies in a later term (Raft §5.4.2, Figure 8).
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
-import type { Solution } from '../worker/solution.js';
+import type { Solution } from '../worker/solution.ts';
 
 export const IDS = ['A', 'B', 'C'];
 export const COMMANDS = ['x', 'y'];

@@ -1,8 +1,8 @@
 /** Searches for two leaders or a lost entry, and then tries each rule on longer logs and larger clusters. */
 import { explore } from '@dsys/check';
-import { number } from '../../demos/kit/format.js';
-import type { Picture } from '../model.js';
-import { type Check, reject, type Solution } from '../worker/solution.js';
+import { number } from '../../demos/kit/format.ts';
+import type { Picture } from '../model.ts';
+import { type Check, reject, type Solution } from '../worker/solution.ts';
 import {
   COMMANDS,
   grantsVote,
@@ -13,9 +13,9 @@ import {
   newNode,
   raftModel,
   type State,
-} from './raft-model.js';
-import { range } from './range.js';
-import { replay } from './replay.js';
+} from './raft-model.ts';
+import { range } from './range.ts';
+import { replay } from './replay.ts';
 
 /** The terms of each log's entries. The logs are ordered from the least to the most up to date. */
 const LOGS = [[], [1], [1, 1], [1, 1, 1, 1], [1, 2], [1, 2, 2], [3]];

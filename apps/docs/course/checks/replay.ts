@@ -1,6 +1,6 @@
 import type { Transition, TransitionSystem } from '@dsys/check';
-import type { Picture, Step } from '../model.js';
-import { fail } from '../worker/solution.js';
+import type { Picture, Step } from '../model.ts';
+import { fail } from '../worker/solution.ts';
 
 /** Draws each state on a path that the model checker has found. The system has one initial state. */
 export function replay<S>(system: TransitionSystem<S>, path: readonly string[], draw: (state: S) => Picture): Step[] {

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Draws a counterexample with the demos' pictures. The sandbox is not trusted, so only numbers may reach a style. */
-import type { OrderExecution } from '../../demos/generals/execution.js';
+import type { OrderExecution } from '../../demos/generals/execution.ts';
 import GeneralsPicture from '../../demos/generals/Picture.vue';
-import { NODES, type State, start } from '../../demos/generals/state.js';
-import { type Arc, at } from '../../demos/hashring/picture.js';
+import { NODES, type State, start } from '../../demos/generals/state.ts';
+import { type Arc, at } from '../../demos/hashring/picture.ts';
 import SmallRing from '../../demos/hashring/SmallRing.vue';
 import BarList from '../../demos/widgets/BarList.vue';
-import type { Picture } from '../model.js';
+import type { Picture } from '../model.ts';
 import '../../demos/generals/generals.css';
 
 defineProps<{ picture: Picture }>();

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The list of exercises, with the reader's progress. */
 import { computed, shallowRef } from 'vue';
-import { isRepeatedClick } from '../../demos/kit/click.js';
-import { data as exercises } from '../exercises.data.js';
-import { labStage, useSolved } from './progress.js';
+import { isRepeatedClick } from '../../demos/kit/click.ts';
+import { data as exercises } from '../exercises.data.ts';
+import { labStage, useSolved } from './progress.ts';
 import './course.css';
 
 const tasks = new Map(

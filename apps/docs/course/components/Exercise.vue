@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** An exercise's editor, and the result of its check. The slot is the starter code. */
 import { computed, ref, watch } from 'vue';
-import { isRepeatedClick } from '../../demos/kit/click.js';
+import { isRepeatedClick } from '../../demos/kit/click.ts';
 import CodePanel from '../../runner/CodePanel.vue';
-import { DAMAGED_LINK } from '../../runner/link.js';
-import { useLink } from '../../runner/use-link.js';
+import { DAMAGED_LINK } from '../../runner/link.ts';
+import { useLink } from '../../runner/use-link.ts';
 import CheckPicture from './CheckPicture.vue';
-import { useSolved } from './progress.js';
-import { useCheck } from './use-check.js';
+import { useSolved } from './progress.ts';
+import { useCheck } from './use-check.ts';
 import './course.css';
 
 const props = defineProps<{ name: string }>();

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Marks a stage of the lab that has passed. */
-import { labStage, useSolved } from './progress.js';
+import { labStage, useSolved } from './progress.ts';
 
 const props = defineProps<{ stage: number }>();
 const hasPassed = useSolved(labStage(props.stage));

@@ -1,6 +1,6 @@
 /** The exercises that the reader has solved, and the lab's stages that have passed. */
 import { computed, onMounted, ref, type WritableComputedRef } from 'vue';
-import { load, save } from '../../runner/storage.js';
+import { load, save } from '../../runner/storage.ts';
 
 export const labStage = (stage: number): string => `lab-${stage}`;
 

@@ -1,7 +1,7 @@
 /** Runs an exercise's check in the sandbox, and stops code that does not return. */
 import { onBeforeUnmount, ref, shallowRef } from 'vue';
-import { Sandbox } from '../../runner/sandbox.js';
-import type { CheckEvent, CheckRequest, Verdict } from '../model.js';
+import { Sandbox } from '../../runner/sandbox.ts';
+import type { CheckEvent, CheckRequest, Verdict } from '../model.ts';
 
 /** Maximum time between two heartbeats, and so for one call of the reader's code. */
 const TIMEOUT_MS = 5_000;

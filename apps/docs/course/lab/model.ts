@@ -1,5 +1,5 @@
 /** The results of the lab's checker, as plain data for the page and the command. */
-import type { Failure } from '../../runner/messages.js';
+import type { Failure } from '../../runner/messages.ts';
 
 export type Stage = 1 | 2 | 3 | 4;
 

@@ -1,8 +1,8 @@
 /** The lab's side of the sandbox. It checks one stage. */
-import type { Main } from '../../runner/messages.js';
-import { reportFailures } from '../../runner/worker/evaluate.js';
-import { checkStage } from './checker/check.js';
-import type { CheckEvent, CheckRequest } from './model.js';
+import type { Main } from '../../runner/messages.ts';
+import { reportFailures } from '../../runner/worker/evaluate.ts';
+import { checkStage } from './checker/check.ts';
+import type { CheckEvent, CheckRequest } from './model.ts';
 
 export const main: Main<CheckRequest, CheckEvent> = ({ send }) => {
   reportFailures(send);

@@ -1,10 +1,10 @@
 /** The course's side of the sandbox. It checks one solution. */
-import type { Main } from '../../runner/messages.js';
-import { captureConsole } from '../../runner/worker/console.js';
-import { evaluate, reportFailures } from '../../runner/worker/evaluate.js';
-import type { CheckEvent, CheckRequest } from '../model.js';
-import { runCheck } from './run-check.js';
-import { Solution } from './solution.js';
+import type { Main } from '../../runner/messages.ts';
+import { captureConsole } from '../../runner/worker/console.ts';
+import { evaluate, reportFailures } from '../../runner/worker/evaluate.ts';
+import type { CheckEvent, CheckRequest } from '../model.ts';
+import { runCheck } from './run-check.ts';
+import { Solution } from './solution.ts';
 
 const HEARTBEAT_MS = 200;
 /** Maximum number of `console.log` calls that are shown per function. A check can call one thousands of times. */

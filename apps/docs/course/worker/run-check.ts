@@ -1,6 +1,6 @@
-import { CHECKS } from '../checks/index.js';
-import type { CheckEvent, Verdict } from '../model.js';
-import { Rejection, type Solution } from './solution.js';
+import { CHECKS } from '../checks/index.ts';
+import type { CheckEvent, Verdict } from '../model.ts';
+import { Rejection, type Solution } from './solution.ts';
 
 /** Runs the parts of an exercise's check, until one of them rejects the solution. */
 export function runCheck(exercise: string, solution: Solution, report: (event: CheckEvent) => void): Verdict {

@@ -1,7 +1,7 @@
 /** The reader's functions as a check sees them. An exception or a result of the wrong type ends the check. */
 import { inspect } from 'node-inspect-extracted';
-import { describeError, lineOf } from '../../runner/worker/evaluate.js';
-import type { Counterexample, Verdict } from '../model.js';
+import { describeError, lineOf } from '../../runner/worker/evaluate.ts';
+import type { Counterexample, Verdict } from '../model.ts';
 
 /** The parts of a check in order, by title. Each one calls `reject`, or returns a sentence on what it has covered. */
 export type Check = Readonly<Record<string, (solution: Solution) => string>>;

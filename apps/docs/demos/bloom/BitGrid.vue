@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Every bit of the filter, 32 a row; a block of the split-block layout is eight rows. One bit takes the focus. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { counted, plural, quoted } from '../kit/format.js';
-import type { BloomRun } from './demo.js';
-import { answerOf, bitsOfWord, settersOf } from './filter.js';
+import { counted, plural, quoted } from '../kit/format.ts';
+import type { BloomRun } from './demo.ts';
+import { answerOf, bitsOfWord, settersOf } from './filter.ts';
 
 const props = defineProps<{ run: BloomRun; word: string | undefined }>();
 const COLUMNS = 32;

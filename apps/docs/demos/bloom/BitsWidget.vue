@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** A Bloom filter that is small enough to give false positives after a few words. */
 import { computed, ref } from 'vue';
-import { counted, plural, quoted } from '../kit/format.js';
+import { counted, plural, quoted } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { answerOf, bitsOf, filterOf, firstFalsePositive } from './filter.js';
+import { answerOf, bitsOf, filterOf, firstFalsePositive } from './filter.ts';
 
 const BIT_COUNT = 64;
 const INITIAL_WORDS = ['ant', 'bee', 'cat', 'dog'];

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The best number of hashes for a filter of a fixed size. */
 import { computed, ref } from 'vue';
-import { counted, number, percent } from '../kit/format.js';
+import { counted, number, percent } from '../kit/format.ts';
 import BarList from '../widgets/BarList.vue';
-import { countOf } from '../widgets/input.js';
+import { countOf } from '../widgets/input.ts';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { BIT_COUNT, LOOKUPS, ratesByHashCount } from './rates.js';
+import { BIT_COUNT, LOOKUPS, ratesByHashCount } from './rates.ts';
 
 const MAX_KEYS = 20_000;
 const hashes = (count: number): string => counted(count, 'hash', 'hashes');

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { counted, number, percent } from '../kit/format.js';
-import type { BloomRun } from './demo.js';
-import { bitsOf, filterOf } from './filter.js';
-import { BIT_COUNTS, HASH_COUNTS, LAYOUTS, type Shape } from './state.js';
+import { counted, number, percent } from '../kit/format.ts';
+import type { BloomRun } from './demo.ts';
+import { bitsOf, filterOf } from './filter.ts';
+import { BIT_COUNTS, HASH_COUNTS, LAYOUTS, type Shape } from './state.ts';
 
 const props = defineProps<{ run: BloomRun }>();
 const state = computed(() => props.run.state.value);

@@ -2,13 +2,13 @@
 /** The size of a filter for the reader's keys, and its rate if there are more keys than expected. */
 import { planBloomFilter } from '@dsys/bloom';
 import { computed, ref } from 'vue';
-import { bytes, number, percent } from '../kit/format.js';
+import { bytes, number, percent } from '../kit/format.ts';
 import BarList from '../widgets/BarList.vue';
-import { countOf } from '../widgets/input.js';
+import { countOf } from '../widgets/input.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { rateWith } from './rates.js';
+import { rateWith } from './rates.ts';
 
 /** This many keys fit into the largest filter at every rate that is offered. */
 const MAX_KEYS = 200_000_000;

@@ -3,11 +3,11 @@
 import { planBloomFilter } from '@dsys/bloom';
 import { computed, ref, watch } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { bytes, number, percent } from '../kit/format.js';
-import { useSlices } from '../kit/use-slices.js';
-import type { BloomRun } from './demo.js';
-import { LAYOUT_CHOICES, MAX_SEED, RATES, type Requirements } from './state.js';
-import { FILLS, ITEMS, planOf, predictedRate, TRIALS, trials } from './trials.js';
+import { bytes, number, percent } from '../kit/format.ts';
+import { useSlices } from '../kit/use-slices.ts';
+import type { BloomRun } from './demo.ts';
+import { LAYOUT_CHOICES, MAX_SEED, RATES, type Requirements } from './state.ts';
+import { FILLS, ITEMS, planOf, predictedRate, TRIALS, trials } from './trials.ts';
 
 const props = defineProps<{ run: BloomRun }>();
 const state = computed(() => props.run.state.value);

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue';
-import { abridged } from '../kit/format.js';
+import { abridged } from '../kit/format.ts';
 import KeyInput from '../kit/KeyInput.vue';
-import type { BloomRun } from './demo.js';
-import { answerOf } from './filter.js';
+import type { BloomRun } from './demo.ts';
+import { answerOf } from './filter.ts';
 
 const props = defineProps<{ run: BloomRun }>();
 const emit = defineEmits<{ show: [word: string | undefined]; list: [text: string] }>();

@@ -1,5 +1,5 @@
 /** The lines that do with the package what the demo just did. */
-import type { Action, State } from './state.js';
+import type { Action, State } from './state.ts';
 
 /** A program that reproduces what is shown. */
 export function codeFor(state: State, action: Action | undefined): string {

@@ -1,11 +1,11 @@
 /** The Bloom filter demo definition: actions, narration and goals. */
 import { planBloomFilter } from '@dsys/bloom';
 import { xxh64 } from '@dsys/hash';
-import { digestOf } from '../kit/digest.js';
-import { abridged, bytes, counted, number, percent, plural, quoted } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from './filter.js';
+import { digestOf } from '../kit/digest.ts';
+import { abridged, bytes, counted, number, percent, plural, quoted } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from './filter.ts';
 import {
   type Action,
   DEFAULTS,
@@ -16,7 +16,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 export type BloomDemo = Demo<Options, Action, State>;
 export type BloomRun = RunInPage<Options, Action, State>;

@@ -3,7 +3,7 @@
  * contains only that word.
  */
 import { BloomFilter, type BloomParameters } from '@dsys/bloom';
-import type { Shape } from './state.js';
+import type { Shape } from './state.ts';
 
 /** An empty filter. */
 export const emptyFilter = (parameters: BloomParameters): BloomFilter => BloomFilter.create(parameters);

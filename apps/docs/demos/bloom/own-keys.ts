@@ -1,9 +1,9 @@
 /** A filter that is sized for the reader's list. */
 import { BloomFilter } from '@dsys/bloom';
-import { type ComparisonSteps, inBatches } from '../kit/comparison.js';
-import { abridged, bytes, counted, number, percent } from '../kit/format.js';
-import type { KeySet } from '../kit/keys.js';
-import type { Requirements } from './state.js';
+import { type ComparisonSteps, inBatches } from '../kit/comparison.ts';
+import { abridged, bytes, counted, number, percent } from '../kit/format.ts';
+import type { KeySet } from '../kit/keys.ts';
+import type { Requirements } from './state.ts';
 
 const ABSENT_KEYS = 100_000;
 

@@ -1,7 +1,7 @@
 /** False positive rates for the guide's widgets: by the number of hashes, and by the load. */
 import { BloomFilter, classicRate, type ItemOptions, planBloomFilter, splitBlockRate } from '@dsys/bloom';
-import { countedKeys } from '../kit/counted-keys.js';
-import { bitsOf } from './filter.js';
+import { countedKeys } from '../kit/counted-keys.ts';
+import { bitsOf } from './filter.ts';
 
 export const BIT_COUNT = 8_000;
 export const LOOKUPS = 20_000;

@@ -1,9 +1,9 @@
 /** The demo's state and actions, as plain data and pure functions. */
 import { planBloomFilter } from '@dsys/bloom';
-import { abridged } from '../kit/format.js';
-import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
-import { filterOf, firstFalsePositive } from './filter.js';
-import { nextWords } from './samples.js';
+import { abridged } from '../kit/format.ts';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.ts';
+import { filterOf, firstFalsePositive } from './filter.ts';
+import { nextWords } from './samples.ts';
 
 /** A filter small enough to see every bit. */
 export interface Shape {

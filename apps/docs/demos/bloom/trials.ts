@@ -3,10 +3,10 @@
  * capacity, and queried periodically for keys that were never added. Each trial uses different keys.
  */
 import { type BloomPlan, classicRate, planBloomFilter, splitBlockRate } from '@dsys/bloom';
-import { type Band, bandOf } from '../kit/band.js';
-import { countedKeys } from '../kit/counted-keys.js';
-import { emptyFilter } from './filter.js';
-import type { Requirements } from './state.js';
+import { type Band, bandOf } from '../kit/band.ts';
+import { countedKeys } from '../kit/counted-keys.ts';
+import { emptyFilter } from './filter.ts';
+import type { Requirements } from './state.ts';
 
 export const ITEMS = 1_000;
 export const TRIALS = 1_000;

@@ -2,8 +2,8 @@
 /** Compares both stores' responses to the same requests, and shows the violated guarantees. */
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
 import { computed } from 'vue';
-import { lostIn, shown } from './narration.js';
-import { isStale, linesOf, type State } from './state.js';
+import { lostIn, shown } from './narration.ts';
+import { isStale, linesOf, type State } from './state.ts';
 
 const props = defineProps<{ state: State }>();
 

@@ -4,13 +4,13 @@ import { shallowRef } from 'vue';
 import CollapsibleSection from '../kit/CollapsibleSection.vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import { useRun } from '../kit/use-run.js';
+import { useRun } from '../kit/use-run.ts';
 import MessageList from '../replicas/MessageList.vue';
-import { useEagerPlay } from '../replicas/use-eager-play.js';
+import { useEagerPlay } from '../replicas/use-eager-play.ts';
 import Answers from './Answers.vue';
 import './cap.css';
-import { codeFor } from './code.js';
-import { capDemo, rules } from './demo.js';
+import { codeFor } from './code.ts';
+import { capDemo, rules } from './demo.ts';
 import Picture from './Picture.vue';
 
 const run = useRun(shallowRef(capDemo));

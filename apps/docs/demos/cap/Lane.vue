@@ -2,10 +2,10 @@
 /** One store: its three replicas with their values, the partition, and the messages in flight. */
 import { computed } from 'vue';
 import Network from '../replicas/Network.vue';
-import type { Flight } from '../replicas/rounds.js';
-import { useRounds } from '../replicas/use-rounds.js';
-import { type End, NODES } from './state.js';
-import type { StoreView } from './view.js';
+import type { Flight } from '../replicas/rounds.ts';
+import { useRounds } from '../replicas/use-rounds.ts';
+import { type End, NODES } from './state.ts';
+import type { StoreView } from './view.ts';
 
 const props = defineProps<{ title: string; view: StoreView; cut: End | null; speed: number }>();
 

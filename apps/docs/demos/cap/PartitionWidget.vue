@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** The proof of the CAP theorem, run on an available and on a consistent store. */
 import StepButtons from '../widgets/StepButtons.vue';
-import { stepsOf, useSteps } from '../widgets/use-steps.js';
+import { stepsOf, useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import './cap.css';
 import Lane from './Lane.vue';
-import { narrate } from './narration.js';
-import { type Action, start, step } from './state.js';
+import { narrate } from './narration.ts';
+import { type Action, start, step } from './state.ts';
 
 const ACTIONS: readonly Action[] = [
   { type: 'cut', node: 'n3' },

@@ -2,7 +2,7 @@
 /** Both stores, and below them each node's client and the links that can be cut. */
 import { computed } from 'vue';
 import Lane from './Lane.vue';
-import { type Action, ENDS, type End, NODES, type State } from './state.js';
+import { type Action, ENDS, type End, NODES, type State } from './state.ts';
 
 const props = defineProps<{
   state: State;

@@ -5,9 +5,9 @@ import RadioGroup from '../widgets/RadioGroup.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import './cap.css';
 import Lane from './Lane.vue';
-import { type Action, isStale, stepsOf, unansweredIn } from './state.js';
-import { traceQuorum } from './trace.js';
-import { stillViewOf } from './view.js';
+import { type Action, isStale, stepsOf, unansweredIn } from './state.ts';
+import { traceQuorum } from './trace.ts';
+import { stillViewOf } from './view.ts';
 
 const ACTIONS = [
   { type: 'write', node: 'n1' },

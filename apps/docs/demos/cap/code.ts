@@ -1,5 +1,5 @@
 /** The program that asks both stores for the same as the page did. */
-import type { State } from './state.js';
+import type { State } from './state.ts';
 
 export function codeFor({ r, w, steps }: State): string {
   return [

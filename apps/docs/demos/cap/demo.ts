@@ -1,9 +1,9 @@
 /** The CAP demo definition: actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
-import { EVENT_MS } from '../replicas/use-rounds.js';
-import { INTRO, narrate } from './narration.js';
+import { digestOf } from '../kit/digest.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
+import { EVENT_MS } from '../replicas/use-rounds.ts';
+import { INTRO, narrate } from './narration.ts';
 import {
   type Action,
   linesOf,
@@ -15,7 +15,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 /** A write on one side of a cut, and a read on the other. */
 const TEST: readonly Action[] = [

@@ -2,7 +2,7 @@
 import type { Input } from '@dsys/core';
 import type { KeyRecord, QuorumMessage } from '@dsys/quorum';
 import type { RaftMessage, RaftTypes } from '@dsys/raft';
-import { valuesIn } from '../replicas/records.js';
+import { valuesIn } from '../replicas/records.ts';
 
 export interface Label {
   readonly label: string;

@@ -1,7 +1,7 @@
 /** One sentence per event: the client's request and each store's response. */
 import type { StoreRequest, StoreTrial } from '@dsys/theorems';
-import { plural } from '../kit/format.js';
-import { type Action, isStale, type State, unansweredIn } from './state.js';
+import { plural } from '../kit/format.ts';
+import { type Action, isStale, type State, unansweredIn } from './state.ts';
 
 export const INTRO = 'Two stores each replicate one number on three nodes. Press Play, or write something.';
 

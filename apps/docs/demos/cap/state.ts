@@ -1,8 +1,8 @@
 /** The state of the demo: the same requests and cuts, tried on two stores. */
 import type { StoreRequest, StoreStep, StoreTrial } from '@dsys/theorems';
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
-import { NO_TRACE, traceQuorum, traceRaft } from './trace.js';
-import { type StoreView, stillViewOf, viewOf } from './view.js';
+import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.ts';
+import { NO_TRACE, traceQuorum, traceRaft } from './trace.ts';
+import { type StoreView, stillViewOf, viewOf } from './view.ts';
 
 export const NODES = ['n1', 'n2', 'n3'] as const;
 export type Node = (typeof NODES)[number];

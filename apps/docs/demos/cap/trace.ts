@@ -5,9 +5,9 @@ import type { QuorumTypes } from '@dsys/quorum';
 import type { RaftTypes } from '@dsys/raft';
 import type { Machine } from '@dsys/sim';
 import { runStoreScenario, type Store, type StoreStep, type StoreTrial } from '@dsys/theorems';
-import { recordIn } from '../replicas/records.js';
-import { DELAY_MS, type Sent } from '../replicas/rounds.js';
-import { type Label, numberIn, numberInRecord, quorumLabelOf, RaftLabels } from './labels.js';
+import { recordIn } from '../replicas/records.ts';
+import { DELAY_MS, type Sent } from '../replicas/rounds.ts';
+import { type Label, numberIn, numberInRecord, quorumLabelOf, RaftLabels } from './labels.ts';
 
 export interface Replica {
   /** The stored number. In Raft, this is the last applied write. */

@@ -1,6 +1,6 @@
 /** Selects what the picture shows of one store for one event. */
-import { DELAY_MS, type Round, roundsOf } from '../replicas/rounds.js';
-import type { Replicas, Trace } from './trace.js';
+import { DELAY_MS, type Round, roundsOf } from '../replicas/rounds.ts';
+import type { Replicas, Trace } from './trace.ts';
 
 export interface StoreView {
   readonly replicas: Replicas;

@@ -2,16 +2,16 @@
 /** The page of the cascading failure demo. */
 import { nextTick, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
-import { number } from '../kit/format.js';
+import { number } from '../kit/format.ts';
 import GoalList from '../kit/GoalList.vue';
-import { usePlay } from '../kit/use-play.js';
-import { useRun } from '../kit/use-run.js';
+import { usePlay } from '../kit/use-play.ts';
+import { useRun } from '../kit/use-run.ts';
 import './cascade.css';
-import { codeFor } from './code.js';
-import { cascadeDemo, rules } from './demo.js';
+import { codeFor } from './code.ts';
+import { cascadeDemo, rules } from './demo.ts';
 import Loads from './Loads.vue';
 import RingPicture from './RingPicture.vue';
-import { CAPACITIES, overloadedIn, POINTS, type Settings } from './state.js';
+import { CAPACITIES, overloadedIn, POINTS, type Settings } from './state.ts';
 
 const run = useRun(shallowRef(cascadeDemo));
 const play = usePlay(run, rules);

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** One column per node: its load against the capacity, and a button that crashes it. */
 import { computed } from 'vue';
-import { number } from '../kit/format.js';
-import { NAMES, type State } from './state.js';
+import { number } from '../kit/format.ts';
+import { NAMES, type State } from './state.ts';
 
 const props = defineProps<{ state: State }>();
 const emit = defineEmits<{ crash: [node: string] }>();

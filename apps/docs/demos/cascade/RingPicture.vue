@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The ring: the owner of each arc, and inside it the arcs that moved at the last failure. */
 import { computed } from 'vue';
-import { type Arc, arcsOf, at, bandPath, movedArcs } from '../hashring/picture.js';
-import { counted } from '../kit/format.js';
-import { NAMES, overloadedIn, type State } from './state.js';
+import { type Arc, arcsOf, at, bandPath, movedArcs } from '../hashring/picture.ts';
+import { counted } from '../kit/format.ts';
+import { NAMES, overloadedIn, type State } from './state.ts';
 
 const props = defineProps<{ state: State; before: State }>();
 

@@ -1,5 +1,5 @@
 /** A program that computes the same cascade. */
-import { ADDRESSES, KEY_COUNT, NAMES, type State } from './state.js';
+import { ADDRESSES, KEY_COUNT, NAMES, type State } from './state.ts';
 
 export function codeFor({ pointsPerNode, capacity, failures }: State): string {
   const crashed = failures.filter(({ cause }) => cause === 'crash').map(({ slot }) => `'${NAMES[slot]}'`);

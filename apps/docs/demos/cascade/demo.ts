@@ -1,8 +1,8 @@
 /** The cascading failure demo definition: captions, goals and playback. */
-import { digestOf } from '../kit/digest.js';
-import { counted, number, plural } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
+import { digestOf } from '../kit/digest.ts';
+import { counted, number, plural } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
 import {
   type Action,
   NAMES,
@@ -13,7 +13,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 const ONE_POINT: Settings = { pointsPerNode: 1, capacity: 1_450 };
 const VIRTUAL_NODES: Settings = { ...ONE_POINT, pointsPerNode: 200 };

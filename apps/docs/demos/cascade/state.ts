@@ -1,7 +1,7 @@
 /** The demo's state and actions: six nodes with a fixed capacity share a constant load. */
 import { Ring } from '@dsys/hashring';
-import type { DemoNode } from '../hashring/strategies.js';
-import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
+import type { DemoNode } from '../hashring/strategies.ts';
+import { fieldsOf, oneOf, unknownStep } from '../kit/read.ts';
 
 /** With one point per node, these addresses hash to almost evenly spaced positions, in clockwise order. */
 export const ADDRESSES: readonly string[] = [

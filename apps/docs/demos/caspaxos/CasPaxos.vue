@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import type { CasTypes } from '@dsys/paxos';
 import NextGoal from '../kit/NextGoal.vue';
-import { askedCount } from '../player/clients.js';
-import type { Stage } from '../player/scene.js';
+import { askedCount } from '../player/clients.ts';
+import type { Stage } from '../player/scene.ts';
 import WorldPlayer from '../player/WorldPlayer.vue';
-import { casPaxosScene } from './scene.js';
+import { casPaxosScene } from './scene.ts';
 
 const sumsReceived = ({ world }: Stage<CasTypes>): string[] =>
   world.history().flatMap(({ type, value }) => (type === 'ok' ? [String(value)] : []));

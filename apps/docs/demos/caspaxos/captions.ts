@@ -1,10 +1,10 @@
 /** Captions and labels for CASPaxos. Values and rounds are both small numbers, so every number is named. */
 import { type Ballot, type CasPart, type CasTypes, compareBallots } from '@dsys/paxos';
-import type { Brief } from '../player/captions.js';
-import type { NodeLook } from '../player/scene.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { decidedIn, isRepeating, isShort, type Register, registerIn } from './narration.js';
-import { numberIn } from './system.js';
+import type { Brief } from '../player/captions.ts';
+import type { NodeLook } from '../player/scene.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { decidedIn, isRepeating, isShort, type Register, registerIn } from './narration.ts';
+import { numberIn } from './system.ts';
 
 const roundOf = ({ round, id }: Ballot): string => `round ${round} of ${id}`;
 

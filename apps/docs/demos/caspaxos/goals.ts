@@ -1,8 +1,8 @@
 /** The goals of the register, one thing after the other. */
 import type { CasTypes, CasVote } from '@dsys/paxos';
-import type { SceneGoal, Stage } from '../player/scene.js';
-import { stepsBy } from '../player/states.js';
-import { decidedIn, isShort, type Register, registerIn } from './narration.js';
+import type { SceneGoal, Stage } from '../player/scene.ts';
+import { stepsBy } from '../player/states.ts';
+import { decidedIn, isShort, type Register, registerIn } from './narration.ts';
 
 /** The act by which a client asks this node to add 1. */
 export const add = (node: string): string => `ask ${node} 1 "add"`;

@@ -10,12 +10,12 @@ import {
   type Work,
 } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
-import { shortBallot } from '../paxos/labels.js';
-import type { Act } from '../player/acts.js';
-import { clientResponses } from '../player/clients.js';
-import type { NodeLook, Stage } from '../player/scene.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { KEY, numberIn } from './system.js';
+import { shortBallot } from '../paxos/labels.ts';
+import type { Act } from '../player/acts.ts';
+import { clientResponses } from '../player/clients.ts';
+import type { NodeLook, Stage } from '../player/scene.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { KEY, numberIn } from './system.ts';
 
 /** The part of a node that concerns the one register: its promise and vote as an acceptor, its work as a proposer. */
 export interface Register extends Cell {

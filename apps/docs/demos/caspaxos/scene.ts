@@ -1,13 +1,13 @@
 /** The CASPaxos scene for the player: three identical nodes. */
 import type { CasTypes } from '@dsys/paxos';
-import { askedCount, historySince } from '../player/clients.js';
-import type { Scene, Stage } from '../player/scene.js';
-import { statesBy } from '../player/states.js';
-import { firstToFire } from '../player/timers.js';
-import { brief, labelsOf } from './captions.js';
-import { add, goals } from './goals.js';
-import { changesOf, labelOfPart, lookOf, registerIn } from './narration.js';
-import { threeNodes } from './system.js';
+import { askedCount, historySince } from '../player/clients.ts';
+import type { Scene, Stage } from '../player/scene.ts';
+import { statesBy } from '../player/states.ts';
+import { firstToFire } from '../player/timers.ts';
+import { brief, labelsOf } from './captions.ts';
+import { add, goals } from './goals.ts';
+import { changesOf, labelOfPart, lookOf, registerIn } from './narration.ts';
+import { threeNodes } from './system.ts';
 
 /** A node that waits tries again. Otherwise clients ask each node twice in turn: two round trips, then one. */
 function begin(stage: Stage<CasTypes>): string | null {

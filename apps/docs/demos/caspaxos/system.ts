@@ -1,7 +1,7 @@
 /** The simulated CASPaxos system: one register on three nodes, which clients increment. */
 import { type CasTypes, casPaxos, encodeRequest } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from '../paxos/labels.js';
+import { textOf } from '../paxos/labels.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 export const KEY = 'counter';

@@ -5,8 +5,8 @@
  */
 import { layOut, placeAt, TIME_LINE_CSS, type TimeLine, timeLineShape } from '@dsys/drawing';
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
-import Drawing from '../kit/Drawing.js';
-import { type Drawn, MAX_TIME } from './operation.js';
+import Drawing from '../kit/Drawing.ts';
+import { type Drawn, MAX_TIME } from './operation.ts';
 
 const props = defineProps<{ timeLine: TimeLine; drawn: readonly Drawn[]; selected: number | null }>();
 const emit = defineEmits<{

@@ -2,8 +2,8 @@
 /** The chosen operation in words: everything that can be done by dragging, and what it gives and takes. */
 import { valueText } from '@dsys/drawing';
 import { computed, nextTick, ref } from 'vue';
-import { formOf, type Kind, withForm } from './models.js';
-import { ANSWERS, type Drawn, MAX_CLIENTS, MAX_TIME, parseValue, type Value } from './operation.js';
+import { formOf, type Kind, withForm } from './models.ts';
+import { ANSWERS, type Drawn, MAX_CLIENTS, MAX_TIME, parseValue, type Value } from './operation.ts';
 
 const props = defineProps<{ kind: Kind; operation: Drawn }>();
 const emit = defineEmits<{ change: [change: Drawn]; remove: []; refuse: [why: string] }>();

@@ -2,9 +2,9 @@
 /** A history of one's own in, and this one out. Nothing leaves the page. */
 import { ref } from 'vue';
 import CopyButton from '../kit/CopyButton.vue';
-import { takeLongPaste } from '../kit/paste.js';
-import { MAX_BYTES, type RefusedHistory, TOO_LARGE } from './import.js';
-import { type Drawn, ndjsonOf } from './operation.js';
+import { takeLongPaste } from '../kit/paste.ts';
+import { MAX_BYTES, type RefusedHistory, TOO_LARGE } from './import.ts';
+import { type Drawn, ndjsonOf } from './operation.ts';
 
 /** `drawn` is null while the board is hidden. */
 const props = defineProps<{ drawn: readonly Drawn[] | null }>();

@@ -2,10 +2,10 @@
 /** The result for a history that the board cannot hold. It takes the place of the board and of its verdicts. */
 import { layOut, TIME_LINE_CSS, timeLineShape } from '@dsys/drawing';
 import { computed, ref } from 'vue';
-import Drawing from '../kit/Drawing.js';
-import { useSize } from '../kit/use-size.js';
-import type { JudgedHistory, RefusedHistory } from './import.js';
-import { lines, type ProcessName } from './results.js';
+import Drawing from '../kit/Drawing.ts';
+import { useSize } from '../kit/use-size.ts';
+import type { JudgedHistory, RefusedHistory } from './import.ts';
+import { lines, type ProcessName } from './results.ts';
 import VerdictBanner from './VerdictBanner.vue';
 import Verdicts from './Verdicts.vue';
 

@@ -2,7 +2,7 @@
 /** Whether a history is linearizable, and why. */
 import type { Model, Verdict } from '@dsys/check';
 import { verdictSentence } from '@dsys/drawing';
-import type { ProcessName } from './results.js';
+import type { ProcessName } from './results.ts';
 
 defineProps<{ verdict: Verdict; model: Model<unknown>; nameOf: ProcessName }>();
 const MARKS = { ok: '✓', illegal: '✕', unknown: '?' };

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The verdicts on the history, the strongest first. */
-import type { Line } from './results.js';
+import type { Line } from './results.ts';
 
 defineProps<{ lines: readonly Line[] }>();
 const mark = ({ holds }: Line): string => (holds === null ? '–' : holds ? '✓' : '✕');

@@ -1,9 +1,9 @@
 /** The history as a test that one can paste. */
 
-import type { State } from './demo.js';
-import { kindOf } from './models.js';
-import { eventsOf } from './operation.js';
-import { checkBoard } from './results.js';
+import type { State } from './demo.ts';
+import { kindOf } from './models.ts';
+import { eventsOf } from './operation.ts';
+import { checkBoard } from './results.ts';
 
 /** Generates a test that asserts the page's verdicts for this history. */
 export function testOf(state: State): string {

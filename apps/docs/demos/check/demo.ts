@@ -1,14 +1,14 @@
 /** The history checker demo definition. Each step edits the drawn history. */
 import { callText, valueText } from '@dsys/drawing';
-import { digestOf } from '../kit/digest.js';
-import { counted } from '../kit/format.js';
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { EXAMPLES, exampleOf } from './examples.js';
-import { KINDS, kindOf, knowsAll } from './models.js';
-import { checkDrawn, type Drawn, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.js';
-import { type Board, checkBoard } from './results.js';
+import { digestOf } from '../kit/digest.ts';
+import { counted } from '../kit/format.ts';
+import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { EXAMPLES, exampleOf } from './examples.ts';
+import { KINDS, kindOf, knowsAll } from './models.ts';
+import { checkDrawn, type Drawn, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.ts';
+import { type Board, checkBoard } from './results.ts';
 
 export interface State extends Board {
   readonly nextId: number;

@@ -1,5 +1,5 @@
 /** Histories to begin with. */
-import type { Packed } from './operation.js';
+import type { Packed } from './operation.ts';
 
 export interface Example {
   readonly id: string;

@@ -5,10 +5,10 @@
 import { HistoryError, linearizable, type Operation, operationsOf, type Verdict } from '@dsys/check';
 import { type FileEvent, HistoryReader, pictureOf, type ReadHistory, type TimeLine } from '@dsys/drawing';
 import { parseEDNString } from 'edn-data';
-import { counted } from '../kit/format.js';
-import { KINDS, type Kind, knowsAll } from './models.js';
-import { checkDrawn, MAX_CLIENTS, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.js';
-import { checkWeakerModels, type Verdicts } from './results.js';
+import { counted } from '../kit/format.ts';
+import { KINDS, type Kind, knowsAll } from './models.ts';
+import { checkDrawn, MAX_CLIENTS, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.ts';
+import { checkWeakerModels, type Verdicts } from './results.ts';
 
 /** A history that the board can hold unchanged, so that the reader can edit it. */
 export interface EditableHistory {

@@ -1,6 +1,6 @@
 /** The object models that a history can be checked against, and the operations of each. */
 import { casRegister, keyValue, lock, type Model, queue, register } from '@dsys/check';
-import type { Drawn } from './operation.js';
+import type { Drawn } from './operation.ts';
 
 /** The arguments and results of an operation. */
 export interface Form {

@@ -1,6 +1,6 @@
 /** Operations as they are drawn: whole numbers of time, a lane a client. Plain data, and what a link holds of them. */
 import type { HistoryEvent } from '@dsys/check';
-import { fieldsOf, integerIn, oneOf } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf } from '../kit/read.ts';
 
 /** An argument or a result: enough for every model. */
 export type Value = number | string | boolean | null | readonly Value[];

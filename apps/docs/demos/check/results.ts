@@ -12,9 +12,9 @@ import {
   type Verdict,
 } from '@dsys/check';
 import { type Bar, callText, listed, pictureOf, type TimeLine } from '@dsys/drawing';
-import { plural } from '../kit/format.js';
-import { type Kind, kindOf } from './models.js';
-import { type Drawn, eventsOf } from './operation.js';
+import { plural } from '../kit/format.ts';
+import { type Kind, kindOf } from './models.ts';
+import { type Drawn, eventsOf } from './operation.ts';
 
 /** The drawing, and the history that it belongs to. */
 export interface Board {

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { bytes, number } from '../kit/format.js';
+import { bytes, number } from '../kit/format.ts';
 import KeyInput from '../kit/KeyInput.vue';
-import { type CmsRun, FIELD_TITLES } from './demo.js';
-import { ALL_LINES, DEPTHS, FIELDS, UPDATES, WIDTHS } from './state.js';
+import { type CmsRun, FIELD_TITLES } from './demo.ts';
+import { ALL_LINES, DEPTHS, FIELDS, UPDATES, WIDTHS } from './state.ts';
 
 const props = defineProps<{ run: CmsRun }>();
 const emit = defineEmits<{ list: [text: string] }>();

@@ -3,8 +3,8 @@
 import { computed, ref } from 'vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { cellsOf, columnsOf } from './cells.js';
-import { sketchOf } from './word-counts.js';
+import { cellsOf, columnsOf } from './cells.ts';
+import { sketchOf } from './word-counts.ts';
 
 const SHAPE = { width: 8, depth: 3 };
 const INITIAL_WORDS = ['tea', 'tea', 'tea', 'jam', 'egg', 'pie', 'fig'];

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { counted, fixed, number } from '../kit/format.js';
-import { type CmsRun, figure } from './demo.js';
-import type { Report } from './report.js';
-import { UPDATES, WIDTHS } from './state.js';
+import { counted, fixed, number } from '../kit/format.ts';
+import { type CmsRun, figure } from './demo.ts';
+import type { Report } from './report.ts';
+import { UPDATES, WIDTHS } from './state.ts';
 
 const props = defineProps<{ run: CmsRun; report: Report }>();
 const state = computed(() => props.run.state.value);

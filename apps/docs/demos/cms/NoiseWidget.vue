@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The error for the most and least frequent words of a text, at several widths. */
 import { computed, ref } from 'vue';
-import { counted, fixed, number } from '../kit/format.js';
+import { counted, fixed, number } from '../kit/format.ts';
 import BarList from '../widgets/BarList.vue';
-import { wordsOf } from '../widgets/input.js';
+import { wordsOf } from '../widgets/input.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { sampleRequests, wordCounts } from './word-counts.js';
+import { sampleRequests, wordCounts } from './word-counts.ts';
 
 const SHOWN_AT_EACH_END = 3;
 

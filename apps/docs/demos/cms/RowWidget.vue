@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** A count-min sketch with one row: which of the reader's words share a counter. */
 import { computed, ref } from 'vue';
-import { shortened, wordsOf } from '../widgets/input.js';
+import { shortened, wordsOf } from '../widgets/input.ts';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { columnsOf } from './cells.js';
-import { wordCounts } from './word-counts.js';
+import { columnsOf } from './cells.ts';
+import { wordCounts } from './word-counts.ts';
 
 const SHAPE = { width: 4, depth: 1 };
 const MAX_LINES = 4;

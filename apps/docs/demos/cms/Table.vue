@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { counted, number } from '../kit/format.js';
+import { counted, number } from '../kit/format.ts';
 import CellField from './CellField.vue';
-import type { CmsRun } from './demo.js';
-import type { Report } from './report.js';
+import type { CmsRun } from './demo.ts';
+import type { Report } from './report.ts';
 
 const props = defineProps<{ run: CmsRun; report: Report; shown: string }>();
 const state = computed(() => props.run.state.value);

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The most frequent keys under both update rules, compared with the exact list. */
 import { computed } from 'vue';
-import { number } from '../kit/format.js';
-import { type CmsRun, FIELD_TITLES, figure } from './demo.js';
-import type { Report } from './report.js';
-import { UPDATES } from './state.js';
+import { number } from '../kit/format.ts';
+import { type CmsRun, FIELD_TITLES, figure } from './demo.ts';
+import type { Report } from './report.ts';
+import { UPDATES } from './state.ts';
 
 const props = defineProps<{ run: CmsRun; report: Report }>();
 const N = 10;

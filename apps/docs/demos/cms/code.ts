@@ -1,5 +1,5 @@
 /** The lines that do with the package what the demo just did. */
-import type { State } from './state.js';
+import type { State } from './state.ts';
 
 /** A program that reproduces what is shown, for a log of one's own. */
 export function codeFor({ field, width, depth, update, lines, asked }: State, key: string): string {

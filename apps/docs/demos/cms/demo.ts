@@ -1,10 +1,10 @@
 /** The count-min sketch demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
-import { digestOf } from '../kit/digest.js';
-import { abridged, bytes, counted, fixed, number, percent } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import type { Report } from './report.js';
+import { digestOf } from '../kit/digest.ts';
+import { abridged, bytes, counted, fixed, number, percent } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import type { Report } from './report.ts';
 import {
   type Action,
   ALL_LINES,
@@ -15,7 +15,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 export type CmsDemo = Demo<Options, Action, State>;
 export type CmsRun = RunInPage<Options, Action, State>;

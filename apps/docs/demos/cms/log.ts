@@ -1,5 +1,5 @@
 /** The stream: one key a line of the bundled access log, in its order, with the exact counts that no sketch has. */
-import { keysOf } from '../kit/keys.js';
+import { keysOf } from '../kit/keys.ts';
 
 /** The part of a line that is counted. */
 export type Field = 'path' | 'client';

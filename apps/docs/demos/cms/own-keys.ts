@@ -1,9 +1,9 @@
 /** A sketch of the reader's list. */
 import { ConservativeCountMin, CountMinSketch } from '@dsys/cms';
-import { type ComparisonRow, type ComparisonSteps, inBatches } from '../kit/comparison.js';
-import { abridged, bytes, counted, number, percent } from '../kit/format.js';
-import type { KeySet } from '../kit/keys.js';
-import type { State } from './state.js';
+import { type ComparisonRow, type ComparisonSteps, inBatches } from '../kit/comparison.ts';
+import { abridged, bytes, counted, number, percent } from '../kit/format.ts';
+import type { KeySet } from '../kit/keys.ts';
+import type { State } from './state.ts';
 
 const LISTED_KEYS = 5;
 

@@ -1,10 +1,10 @@
 /** The package's sketches of the log, and how far they are off, which takes the exact counts. */
 import { type ConservativeCountMin, CountMinSketch } from '@dsys/cms';
-import type { Band } from '../kit/band.js';
-import { bandOf } from '../kit/band.js';
-import { cellsOf, columnsOf } from './cells.js';
-import { byCount, exactCounts, type Field, type Stream, streamOf } from './log.js';
-import { type State, type Update, WIDTHS } from './state.js';
+import type { Band } from '../kit/band.ts';
+import { bandOf } from '../kit/band.ts';
+import { cellsOf, columnsOf } from './cells.ts';
+import { byCount, exactCounts, type Field, type Stream, streamOf } from './log.ts';
+import { type State, type Update, WIDTHS } from './state.ts';
 
 export type Sketch = CountMinSketch | ConservativeCountMin;
 

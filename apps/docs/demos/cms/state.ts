@@ -1,6 +1,6 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
-import type { Field } from './log.js';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.ts';
+import type { Field } from './log.ts';
 
 export type Update = 'plain' | 'conservative';
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** Shows the bytes and a description of each field. Hovering over one highlights the other. */
 import { computed, ref, watch } from 'vue';
-import { counted, number } from '../kit/format.js';
-import type { Part } from './explained.js';
+import { counted, number } from '../kit/format.ts';
+import type { Part } from './explained.ts';
 
 const props = defineProps<{ bytes: Uint8Array; parts: readonly Part[] }>();
 const FIRST = 192;

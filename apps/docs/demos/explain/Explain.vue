@@ -3,13 +3,13 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import { useRun } from '../kit/use-run.js';
+import { useRun } from '../kit/use-run.ts';
 import ByteView from './ByteView.vue';
-import { explainDemo, explainedOf } from './demo.js';
+import { explainDemo, explainedOf } from './demo.ts';
 import './explain.css';
 import Meaning from './Meaning.vue';
 import Open from './Open.vue';
-import { bytesOf } from './state.js';
+import { bytesOf } from './state.ts';
 
 const demo = shallowRef(explainDemo);
 const run = useRun(demo);

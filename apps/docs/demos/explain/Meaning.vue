@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { bytes as size } from '../kit/format.js';
-import { describeCount, type ExplainRun, explainedOf } from './demo.js';
-import { bytesOf } from './state.js';
+import { bytes as size } from '../kit/format.ts';
+import { describeCount, type ExplainRun, explainedOf } from './demo.ts';
+import { bytesOf } from './state.ts';
 
 const props = defineProps<{ run: ExplainRun }>();
 const state = computed(() => props.run.state.value);

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** A sample, a file, or hexadecimal. Nothing leaves the page. */
 import { ref } from 'vue';
-import type { ExplainRun } from './demo.js';
-import { blobIn, bytesOfHex } from './explain.js';
-import { SAMPLES } from './samples.js';
-import { dropOf } from './state.js';
+import type { ExplainRun } from './demo.ts';
+import { blobIn, bytesOfHex } from './explain.ts';
+import { SAMPLES } from './samples.ts';
+import { dropOf } from './state.ts';
 
 const props = defineProps<{ run: ExplainRun; isRefused: boolean }>();
 const emit = defineEmits<{ refuse: [] }>();

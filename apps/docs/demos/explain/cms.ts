@@ -1,8 +1,8 @@
 /** A count-min sketch of @dsys/cms. */
 import { ConservativeCountMin, CountMinSketch } from '@dsys/cms';
-import { counted, number, percent } from '../kit/format.js';
-import { CHECKSUM_BYTES, envelopeKindOf, headPart, inEnvelope } from './envelope.js';
-import type { Explained, Part } from './explained.js';
+import { counted, number, percent } from '../kit/format.ts';
+import { CHECKSUM_BYTES, envelopeKindOf, headPart, inEnvelope } from './envelope.ts';
+import type { Explained, Part } from './explained.ts';
 
 const UPDATE_AT = 26;
 const COUNTERS_AT = 56;

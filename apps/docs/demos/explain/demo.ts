@@ -1,11 +1,11 @@
 /** The format explainer demo definition: actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import { counted, number, bytes as size } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { explain } from './explain.js';
-import type { Explained } from './explained.js';
-import { SAMPLES } from './samples.js';
+import { digestOf } from '../kit/digest.ts';
+import { counted, number, bytes as size } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { explain } from './explain.ts';
+import type { Explained } from './explained.ts';
+import { SAMPLES } from './samples.ts';
 import {
   type Action,
   bytesOf,
@@ -16,7 +16,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 export type ExplainDemo = Demo<Options, Action, State>;
 export type ExplainRun = RunInPage<Options, Action, State>;

@@ -1,7 +1,7 @@
 /** The envelope of the sketches of @dsys, and the header that their payloads share. */
 import { peekEnvelope } from '@dsys/codec';
-import { number } from '../kit/format.js';
-import { hex, type Part } from './explained.js';
+import { number } from '../kit/format.ts';
+import { hex, type Part } from './explained.ts';
 
 export const CHECKSUM_BYTES = 8;
 

@@ -1,13 +1,13 @@
 /** Detects which system wrote the bytes, and decodes them. */
 import { findParquetBloomFilters } from '@dsys/bloom/parquet';
-import { explainCms, isCms } from './cms.js';
-import { envelopeKindOf } from './envelope.js';
-import { type Explained, hex } from './explained.js';
-import { explainGuava, isGuava } from './guava.js';
-import { explainHll, isHll } from './hll.js';
-import { explainOurs, explainParquet, isOurs, isParquet } from './parquet.js';
-import { explainPostgres, isPostgres } from './postgres.js';
-import { explainRedis, isRedis } from './redis.js';
+import { explainCms, isCms } from './cms.ts';
+import { envelopeKindOf } from './envelope.ts';
+import { type Explained, hex } from './explained.ts';
+import { explainGuava, isGuava } from './guava.ts';
+import { explainHll, isHll } from './hll.ts';
+import { explainOurs, explainParquet, isOurs, isParquet } from './parquet.ts';
+import { explainPostgres, isPostgres } from './postgres.ts';
+import { explainRedis, isRedis } from './redis.ts';
 
 const READERS: readonly (readonly [is: (bytes: Uint8Array) => boolean, explain: (bytes: Uint8Array) => Explained])[] = [
   [isRedis, explainRedis],

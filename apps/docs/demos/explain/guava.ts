@@ -1,7 +1,7 @@
 /** A Bloom filter of Guava, which has no magic: a strategy, a number of hashes, and a length that has to be right. */
 import { GuavaBloomFilter } from '@dsys/bloom/guava';
-import { counted, number, percent } from '../kit/format.js';
-import { type Explained, hex, type Part } from './explained.js';
+import { counted, number, percent } from '../kit/format.ts';
+import { type Explained, hex, type Part } from './explained.ts';
 
 const HEADER_BYTES = 6;
 

@@ -1,8 +1,8 @@
 /** A HyperLogLog of @dsys/hll. */
 import { HyperLogLog } from '@dsys/hll';
-import { counted, number, percent } from '../kit/format.js';
-import { CHECKSUM_BYTES, envelopeKindOf, headPart, inEnvelope } from './envelope.js';
-import type { Explained, Part } from './explained.js';
+import { counted, number, percent } from '../kit/format.ts';
+import { CHECKSUM_BYTES, envelopeKindOf, headPart, inEnvelope } from './envelope.ts';
+import type { Explained, Part } from './explained.ts';
 
 const CONTENTS = {
   exact: ['hashes', 'their number as a varint, and then 64 bits each'],

@@ -1,9 +1,9 @@
 /** A column's Bloom filter of a Parquet file: a Thrift header that begins with 15, then blocks. */
 import { BloomFilter } from '@dsys/bloom';
 import { readParquetBloomFilter, writeParquetBloomFilter } from '@dsys/bloom/parquet';
-import { counted, number, percent, bytes as size } from '../kit/format.js';
-import { envelopeKindOf, headPart, inEnvelope } from './envelope.js';
-import { type Explained, hex, type Part } from './explained.js';
+import { counted, number, percent, bytes as size } from '../kit/format.ts';
+import { envelopeKindOf, headPart, inEnvelope } from './envelope.ts';
+import { type Explained, hex, type Part } from './explained.ts';
 
 const BLOCK_BYTES = 32;
 

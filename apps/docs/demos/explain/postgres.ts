@@ -1,9 +1,9 @@
 /** A value of type hll of PostgreSQL, which begins with 11, 12, 13 or 14. */
 import { HyperLogLog } from '@dsys/hll';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
-import { counted, number, percent } from '../kit/format.js';
-import { bitsAt, type Explained, hex, type Part } from './explained.js';
-import { refusalOf } from './refusal.js';
+import { counted, number, percent } from '../kit/format.ts';
+import { bitsAt, type Explained, hex, type Part } from './explained.ts';
+import { refusalOf } from './refusal.ts';
 
 const HEADER_BYTES = 3;
 const TYPES = ['EMPTY: nothing', 'EXPLICIT: whole hashes', 'SPARSE: the registers above 0', 'FULL: all registers'];

@@ -1,9 +1,9 @@
 /** A HyperLogLog of Redis, which begins with HYLL. */
 import { HyperLogLog } from '@dsys/hll';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { counted, number, percent, plural } from '../kit/format.js';
-import { bitsAt, type Explained, hex, type Part } from './explained.js';
-import { refusalOf } from './refusal.js';
+import { counted, number, percent, plural } from '../kit/format.ts';
+import { bitsAt, type Explained, hex, type Part } from './explained.ts';
+import { refusalOf } from './refusal.ts';
 
 const HEADER_BYTES = 16;
 

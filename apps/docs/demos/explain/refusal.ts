@@ -1,4 +1,4 @@
-import type { Refusal } from './explained.js';
+import type { Refusal } from './explained.ts';
 
 /** Tries what can't be, and takes the package's own word for why. */
 export function refusalOf(title: string, attempt: () => unknown): Refusal {

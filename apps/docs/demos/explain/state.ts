@@ -2,9 +2,9 @@
  * The demo's state and actions, as plain data and pure functions. Blobs are stored as base64 so that links can contain
  * them.
  */
-import { fieldsOf, oneOf, readKey, unknownStep } from '../kit/read.js';
-import { explain } from './explain.js';
-import { SAMPLES } from './samples.js';
+import { fieldsOf, oneOf, readKey, unknownStep } from '../kit/read.ts';
+import { explain } from './explain.ts';
+import { SAMPLES } from './samples.ts';
 
 export interface State {
   readonly name: string;

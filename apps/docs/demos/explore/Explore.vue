@@ -2,7 +2,7 @@
 import WorldPlayer from '../player/WorldPlayer.vue';
 import './explore.css';
 import SearchPanel from './SearchPanel.vue';
-import { twoPhaseScene } from './scene.js';
+import { twoPhaseScene } from './scene.ts';
 </script>
 
 <template>

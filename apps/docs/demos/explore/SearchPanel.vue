@@ -3,13 +3,13 @@
 import type { PlainWords } from '@dsys/examples/testing/two-phase-commit/plain.js';
 import { describeInvariant } from '@dsys/sim';
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
-import { counted, number } from '../kit/format.js';
-import { pathTo, START } from '../kit/history.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { cutLinks } from '../player/acts.js';
-import type { SceneOptions, Stage } from '../player/scene.js';
-import type { Found, Wanted } from './search.js';
-import type { FromWorker } from './search.worker.js';
+import { counted, number } from '../kit/format.ts';
+import { pathTo, START } from '../kit/history.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { cutLinks } from '../player/acts.ts';
+import type { SceneOptions, Stage } from '../player/scene.ts';
+import type { Found, Wanted } from './search.ts';
+import type { FromWorker } from './search.worker.ts';
 
 const props = defineProps<{ run: RunInPage<SceneOptions, string, Stage<PlainWords>>; choices: number }>();
 

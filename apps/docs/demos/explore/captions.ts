@@ -1,9 +1,9 @@
 /** Short captions for two-phase commit. */
 import { type PlainWords, stateOf } from '@dsys/examples/testing/two-phase-commit/plain.js';
 import type { Message, State } from '@dsys/examples/testing/two-phase-commit/two-phase.js';
-import type { Act } from '../player/acts.js';
-import type { Brief } from '../player/captions.js';
-import { type Step, stepsBy } from '../player/states.js';
+import type { Act } from '../player/acts.ts';
+import type { Brief } from '../player/captions.ts';
+import { type Step, stepsBy } from '../player/states.ts';
 
 /** The demo's only transaction. */
 export const TX = 't1';

@@ -7,8 +7,8 @@ import {
   twoPhase,
   twoPhaseForgetful,
 } from '@dsys/examples/testing/two-phase-commit/two-phase.js';
-import type { Scene, Stage } from '../player/scene.js';
-import { brief, TX } from './captions.js';
+import type { Scene, Stage } from '../player/scene.ts';
+import { brief, TX } from './captions.ts';
 
 const happened = ({ world }: Stage<PlainWords>, what: string): boolean => (world.sometimes()[what] ?? 0) > 0;
 

@@ -2,9 +2,9 @@
 import { StateSpace, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { PlainWords } from '@dsys/examples/testing/two-phase-commit/plain.js';
 import type { World } from '@dsys/sim';
-import { readAct, worldActions } from '../player/acts.js';
-import { worldOf } from '../player/scene.js';
-import { twoPhaseScene } from './scene.js';
+import { readAct, worldActions } from '../player/acts.ts';
+import { worldOf } from '../player/scene.ts';
+import { twoPhaseScene } from './scene.ts';
 
 /** The task of a search: a variant, from the state that these actions lead to. */
 export interface Wanted {

@@ -1,5 +1,5 @@
 /** Searches in a worker so that the page never blocks. A new request replaces the running search; null cancels it. */
-import { type Found, Search, type Wanted } from './search.js';
+import { type Found, Search, type Wanted } from './search.ts';
 
 /** The messages to the page. */
 export type FromWorker = { readonly found: Found } | { readonly failure: string };

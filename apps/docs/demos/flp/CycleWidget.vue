@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** A schedule under which Paxos never decides, although every message arrives. */
 import StepButtons from '../widgets/StepButtons.vue';
-import { stepsOf, useSteps } from '../widgets/use-steps.js';
+import { stepsOf, useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { LIVELOCK } from './adversary.js';
-import { flpDemo } from './demo.js';
+import { LIVELOCK } from './adversary.ts';
+import { flpDemo } from './demo.ts';
 import './flp.css';
 import Picture from './Picture.vue';
-import { start } from './state.js';
+import { start } from './state.ts';
 
 const first = {
   state: start(),

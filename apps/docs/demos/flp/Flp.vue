@@ -2,15 +2,15 @@
 /** The page of FLP: wires the pure parts to the kit's frame. */
 import { shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import GoalList from '../kit/GoalList.vue';
-import { usePlay } from '../kit/use-play.js';
-import { useRun } from '../kit/use-run.js';
-import { codeFor } from './code.js';
-import { flpDemo, rules } from './demo.js';
+import { usePlay } from '../kit/use-play.ts';
+import { useRun } from '../kit/use-run.ts';
+import { codeFor } from './code.ts';
+import { flpDemo, rules } from './demo.ts';
 import './flp.css';
 import Picture from './Picture.vue';
-import { decisionIn, ESCAPES } from './system.js';
+import { decisionIn, ESCAPES } from './system.ts';
 
 const run = useRun(shallowRef(flpDemo));
 const play = usePlay(run, rules);

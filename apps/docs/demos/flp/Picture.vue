@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The four nodes. Each in-flight message is a button that delivers it. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { labelOf, statusOf } from './narration.js';
-import type { Action, State } from './state.js';
-import { ACCEPTORS, decisionIn, messagesIn, PROPOSED_VALUES, PROPOSERS, stateIn } from './system.js';
+import { labelOf, statusOf } from './narration.ts';
+import type { Action, State } from './state.ts';
+import { ACCEPTORS, decisionIn, messagesIn, PROPOSED_VALUES, PROPOSERS, stateIn } from './system.ts';
 
 const props = defineProps<{
   state: State;

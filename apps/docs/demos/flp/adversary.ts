@@ -1,6 +1,6 @@
 /** The network of the FLP theorem: it delivers every message eventually, but in an order that prevents a decision. */
-import { type Action, type State, start, step } from './state.js';
-import { ACCEPTORS, canonicalize, type InFlightMessage, messagesIn, type Net, numberOf, stateIn } from './system.js';
+import { type Action, type State, start, step } from './state.ts';
+import { ACCEPTORS, canonicalize, type InFlightMessage, messagesIn, type Net, numberOf, stateIn } from './system.ts';
 
 export const deliveries = (links: string): Action[] =>
   links.split(' ').map((link) => ({ type: 'deliver', from: link[0]!, to: link[2]! }));

@@ -1,6 +1,6 @@
 /** The lines that do with the packages what the demo just did. */
-import type { State } from './state.js';
-import { OPENING } from './system.js';
+import type { State } from './state.ts';
+import { OPENING } from './system.ts';
 
 /** Steps to a line. */
 const WIDTH = 5;

@@ -1,11 +1,11 @@
 /** The FLP demo definition: actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
-import { deliveries, LIVELOCK, stallingDelivery } from './adversary.js';
-import { narrate } from './narration.js';
-import { type Action, nextMessage, type Options, readAction, type State, start, step } from './state.js';
-import { canonicalize, decisionIn } from './system.js';
+import { digestOf } from '../kit/digest.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
+import { deliveries, LIVELOCK, stallingDelivery } from './adversary.ts';
+import { narrate } from './narration.ts';
+import { type Action, nextMessage, type Options, readAction, type State, start, step } from './state.ts';
+import { canonicalize, decisionIn } from './system.ts';
 
 const goals: readonly Goal<Action, State>[] = [
   {

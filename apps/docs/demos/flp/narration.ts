@@ -1,7 +1,7 @@
 /** Describes each delivery and each node's state. */
 import type { PaxosState } from '@dsys/paxos';
-import { counted } from '../kit/format.js';
-import type { Action, State } from './state.js';
+import { counted } from '../kit/format.ts';
+import type { Action, State } from './state.ts';
 import {
   ACCEPTORS,
   decisionIn,
@@ -13,7 +13,7 @@ import {
   PROPOSED_VALUES,
   stateIn,
   textOf,
-} from './system.js';
+} from './system.ts';
 
 const otherOf = (acceptor: string): string => ACCEPTORS.find((id) => id !== acceptor)!;
 

@@ -1,7 +1,7 @@
 /** The demo's state and actions. */
 import { below, seededRandom } from '@dsys/core';
 import { checkLasso } from '@dsys/theorems';
-import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, oneOf, unknownStep } from '../kit/read.ts';
 import {
   ACCEPTORS,
   canonicalize,
@@ -16,7 +16,7 @@ import {
   PROPOSERS,
   SYSTEMS,
   stateIn,
-} from './system.js';
+} from './system.ts';
 
 export interface State {
   readonly net: Net;

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import type { GeneralsRun } from './demo.js';
-import { MEANS, NODES, ORDERS, WITHSTANDS, wordOf } from './state.js';
+import type { GeneralsRun } from './demo.ts';
+import { MEANS, NODES, ORDERS, WITHSTANDS, wordOf } from './state.ts';
 
 const props = defineProps<{ run: GeneralsRun }>();
 const state = computed(() => props.run.state.value);

@@ -3,16 +3,16 @@
 import { computed, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import { usePlay } from '../kit/use-play.js';
-import { useRun } from '../kit/use-run.js';
+import { usePlay } from '../kit/use-play.ts';
+import { useRun } from '../kit/use-run.ts';
 import Controls from './Controls.vue';
-import { codeFor } from './code.js';
-import { generalsDemo, rules } from './demo.js';
+import { codeFor } from './code.ts';
+import { generalsDemo, rules } from './demo.ts';
 import './generals.css';
-import { executionOf } from './execution.js';
+import { executionOf } from './execution.ts';
 import Picture from './Picture.vue';
 import ReceivedOrders from './ReceivedOrders.vue';
-import { roundsOf } from './state.js';
+import { roundsOf } from './state.ts';
 
 const run = useRun(shallowRef(generalsDemo));
 const play = usePlay(run, rules);

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The generals on a circle, the messages of one round, and in the end what each of them does. */
 import { computed } from 'vue';
-import { type Arrow, arrowsOf, type OrderExecution } from './execution.js';
-import { type Order, roundsOf, type State } from './state.js';
+import { type Arrow, arrowsOf, type OrderExecution } from './execution.ts';
+import { type Order, roundsOf, type State } from './state.ts';
 
 const props = defineProps<{
   state: State;

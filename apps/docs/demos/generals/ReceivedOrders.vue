@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The messages that each loyal lieutenant has received, which are the only input to its decision. */
 import { computed } from 'vue';
-import { counted } from '../kit/format.js';
-import { messagesUntil, type OrderExecution, receivedBy } from './execution.js';
-import { isOver, roundsOf, type State } from './state.js';
+import { counted } from '../kit/format.ts';
+import { messagesUntil, type OrderExecution, receivedBy } from './execution.ts';
+import { isOver, roundsOf, type State } from './state.ts';
 
 const props = defineProps<{ state: State; execution: OrderExecution }>();
 const rounds = computed(() => Array.from({ length: roundsOf(props.state) }, (_, i) => i + 1));

@@ -3,13 +3,13 @@
 import { ref } from 'vue';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import StepButtons from '../widgets/StepButtons.vue';
-import { stepsOf, useSteps } from '../widgets/use-steps.js';
+import { stepsOf, useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { generalsDemo, rules } from './demo.js';
+import { generalsDemo, rules } from './demo.ts';
 import './generals.css';
-import { executionOf } from './execution.js';
+import { executionOf } from './execution.ts';
 import Picture from './Picture.vue';
-import { start } from './state.js';
+import { start } from './state.ts';
 
 const caption =
   'General 0 will order an attack (A). General 2 is a traitor, and will claim that the order was to retreat (R).';

@@ -1,5 +1,5 @@
 /** The lines that do with the package what the demo just did. */
-import { type State, wordOf } from './state.js';
+import { type State, wordOf } from './state.ts';
 
 /** A program that runs the war that is shown. */
 export function codeFor(state: State): string {

@@ -1,11 +1,11 @@
 /** The Byzantine generals demo definition: actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import { counted } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { executionOf, messagesUntil, verdictOf } from './execution.js';
-import { type Action, isOver, type Options, readAction, roundsOf, type State, start, step, wordOf } from './state.js';
+import { digestOf } from '../kit/digest.ts';
+import { counted } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { executionOf, messagesUntil, verdictOf } from './execution.ts';
+import { type Action, isOver, type Options, readAction, roundsOf, type State, start, step, wordOf } from './state.ts';
 
 export type GeneralsRun = RunInPage<Options, Action, State>;
 

@@ -7,8 +7,8 @@ import {
   type SentMessage,
   signedMessages,
 } from '@dsys/generals';
-import { counted, plural } from '../kit/format.js';
-import { type Order, type State, wordOf } from './state.js';
+import { counted, plural } from '../kit/format.ts';
+import { type Order, type State, wordOf } from './state.ts';
 
 interface Ordered {
   readonly order: Order;

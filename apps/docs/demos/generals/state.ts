@@ -1,5 +1,5 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.ts';
 
 export type Order = 'attack' | 'retreat';
 export type Means = 'spoken' | 'signed';

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue';
-import type { HashRingRun } from './demo.js';
-import { type Action, freshId, isId, MAX_ID_LENGTH, refusal } from './state.js';
+import type { HashRingRun } from './demo.ts';
+import { type Action, freshId, isId, MAX_ID_LENGTH, refusal } from './state.ts';
 
 const props = defineProps<{ run: HashRingRun }>();
 const state = computed(() => props.run.state.value);

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Each node's share of the ring, by the number of virtual nodes. */
 import { computed, ref } from 'vue';
-import { counted, percent } from '../kit/format.js';
+import { counted, percent } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { arcsOf } from './picture.js';
+import { arcsOf } from './picture.ts';
 import SmallRing from './SmallRing.vue';
-import { nameOf, smallRing } from './small-ring.js';
+import { nameOf, smallRing } from './small-ring.ts';
 
 const NODE_COUNT = 4;
 const points = ref(1);

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** The last time a node came, went or changed its weight, played in three ways side by side. */
 import { computed } from 'vue';
-import { number } from '../kit/format.js';
-import { pathTo } from '../kit/history.js';
+import { number } from '../kit/format.ts';
+import { pathTo } from '../kit/history.ts';
 import KeyField from '../kit/KeyField.vue';
-import { type Contender, contenders, lastChange } from './compare.js';
-import type { HashRingRun } from './demo.js';
-import { count, percent } from './narration.js';
-import { MAX_CELLS, type Measure } from './report.js';
+import { type Contender, contenders, lastChange } from './compare.ts';
+import type { HashRingRun } from './demo.ts';
+import { count, percent } from './narration.ts';
+import { MAX_CELLS, type Measure } from './report.ts';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure }>();
 const change = computed(() => lastChange(props.run.history.value, props.run.stateAt));

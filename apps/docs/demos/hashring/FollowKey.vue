@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** One key: where it is, which point takes it, who is next. */
 import { computed } from 'vue';
-import { fixed } from '../kit/format.js';
-import type { HashRingRun } from './demo.js';
-import type { Measure } from './report.js';
-import { nearestRingOf, ringOf } from './rings.js';
-import { strategyOf } from './strategies.js';
+import { fixed } from '../kit/format.ts';
+import type { HashRingRun } from './demo.ts';
+import type { Measure } from './report.ts';
+import { nearestRingOf, ringOf } from './rings.ts';
+import { strategyOf } from './strategies.ts';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure }>();
 const key = defineModel<string>({ required: true });

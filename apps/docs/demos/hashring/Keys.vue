@@ -2,9 +2,9 @@
 /** Which keys are placed: the bundled log, or a list of the reader's own. */
 import { computed } from 'vue';
 import KeyList from '../kit/KeyList.vue';
-import type { HashRingRun } from './demo.js';
-import type { Unit } from './report.js';
-import { KeySource } from './source.js';
+import type { HashRingRun } from './demo.ts';
+import type { Unit } from './report.ts';
+import { KeySource } from './source.ts';
 
 const props = defineProps<{ run: HashRingRun; source: KeySource }>();
 const emit = defineEmits<{ use: [source: KeySource | undefined] }>();

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** A key's position, and the way clockwise to the virtual node that owns it. */
 import { computed, ref } from 'vue';
-import { percent } from '../kit/format.js';
+import { percent } from '../kit/format.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { arcsOf, at, bandPath } from './picture.js';
+import { arcsOf, at, bandPath } from './picture.ts';
 import SmallRing from './SmallRing.vue';
-import { smallRing } from './small-ring.js';
+import { smallRing } from './small-ring.ts';
 
 /** One virtual node each, because `ranges()` would merge neighbouring arcs of the same node. */
 const ring = smallRing(4, 1);

@@ -2,10 +2,10 @@
 /** The keys that change their owner when a cluster grows or shrinks, on a ring and with `hash % n`. */
 import { xxh32 } from '@dsys/hash';
 import { computed, ref } from 'vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { nameOf, smallRing } from './small-ring.js';
+import { nameOf, smallRing } from './small-ring.ts';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `user:${i}`);
 const INITIAL_NODES = 4;

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Each node's weight and its actual and expected share. The bars show the effect of the last event. */
 import { computed, nextTick, ref } from 'vue';
-import { isRepeatedClick } from '../kit/click.js';
-import { number } from '../kit/format.js';
-import type { HashRingRun } from './demo.js';
-import { percent } from './narration.js';
-import { type Measure } from './report.js';
-import { MAX_DEMO_WEIGHT, refusal } from './state.js';
+import { isRepeatedClick } from '../kit/click.ts';
+import { number } from '../kit/format.ts';
+import type { HashRingRun } from './demo.ts';
+import { percent } from './narration.ts';
+import { type Measure } from './report.ts';
+import { MAX_DEMO_WEIGHT, refusal } from './state.ts';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure; shown: string | null }>();
 const emit = defineEmits<{ show: [id: string | null] }>();

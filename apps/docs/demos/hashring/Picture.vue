@@ -4,14 +4,14 @@
  * get a field of keys in the owners' colours.
  */
 import { computed } from 'vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import KeyField from '../kit/KeyField.vue';
-import type { HashRingRun } from './demo.js';
-import { count, percent } from './narration.js';
-import { type Arc, arcsOf, at, bandPath, movedArcs } from './picture.js';
-import { MAX_CELLS, type Measure } from './report.js';
-import { ringOf } from './rings.js';
-import { strategyOf } from './strategies.js';
+import type { HashRingRun } from './demo.ts';
+import { count, percent } from './narration.ts';
+import { type Arc, arcsOf, at, bandPath, movedArcs } from './picture.ts';
+import { MAX_CELLS, type Measure } from './report.ts';
+import { ringOf } from './rings.ts';
+import { strategyOf } from './strategies.ts';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure; followed: string; shown: string | null }>();
 const emit = defineEmits<{ show: [id: string | null] }>();

@@ -2,12 +2,12 @@
 /** The migration plan for the last event: source, destination, amount and ranges. */
 import { diff } from '@dsys/hashring';
 import { computed, ref, watch } from 'vue';
-import { counted, fixed } from '../kit/format.js';
-import type { HashRingRun } from './demo.js';
-import { percent } from './narration.js';
-import type { Measure } from './report.js';
-import { ringOf } from './rings.js';
-import { strategyOf } from './strategies.js';
+import { counted, fixed } from '../kit/format.ts';
+import type { HashRingRun } from './demo.ts';
+import { percent } from './narration.ts';
+import type { Measure } from './report.ts';
+import { ringOf } from './rings.ts';
+import { strategyOf } from './strategies.ts';
 
 const props = defineProps<{ run: HashRingRun; measure: Measure }>();
 const FIRST = 8;

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { number } from '../kit/format.js';
-import type { HashRingRun } from './demo.js';
-import { POINT_STEPS, refusal } from './state.js';
+import { number } from '../kit/format.ts';
+import type { HashRingRun } from './demo.ts';
+import { POINT_STEPS, refusal } from './state.ts';
 
 const props = defineProps<{ run: HashRingRun }>();
 const state = computed(() => props.run.state.value);

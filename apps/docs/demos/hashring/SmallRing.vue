@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The arcs of a ring in their owners' colours. The slot draws inside the ring, whose inner radius is 88. */
-import { type Arc, at, bandPath } from './picture.js';
-import { nameOf } from './small-ring.js';
+import { type Arc, at, bandPath } from './picture.ts';
+import { nameOf } from './small-ring.ts';
 import './widgets.css';
 
 defineProps<{ arcs: readonly Arc[]; label: string }>();

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The strategies and what each can do; choosing one is an event like any other, and moves keys. */
 import { computed } from 'vue';
-import type { HashRingRun } from './demo.js';
-import { refusal } from './state.js';
-import { STRATEGIES, type Strategy } from './strategies.js';
+import type { HashRingRun } from './demo.ts';
+import { refusal } from './state.ts';
+import { STRATEGIES, type Strategy } from './strategies.ts';
 
 const props = defineProps<{ run: HashRingRun }>();
 const state = computed(() => props.run.state.value);

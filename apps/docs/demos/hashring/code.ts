@@ -1,6 +1,6 @@
 /** The lines that do with the package what the demo just did. */
-import type { Action, State } from './state.js';
-import type { DemoNode, StrategyName } from './strategies.js';
+import type { Action, State } from './state.ts';
+import type { DemoNode, StrategyName } from './strategies.ts';
 
 const CLASS: Readonly<Record<Exclude<StrategyName, 'modulo'>, string>> = {
   ring: 'Ring',

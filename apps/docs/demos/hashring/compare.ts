@@ -1,10 +1,10 @@
 /** One change of the nodes, played under several rules. */
-import { counted } from '../kit/format.js';
-import { type History, pathTo } from '../kit/history.js';
-import { percent } from './narration.js';
-import { MAX_CELLS, type Measure, type Movement } from './report.js';
-import type { Action, State } from './state.js';
-import { strategyOf } from './strategies.js';
+import { counted } from '../kit/format.ts';
+import { type History, pathTo } from '../kit/history.ts';
+import { percent } from './narration.ts';
+import { MAX_CELLS, type Measure, type Movement } from './report.ts';
+import type { Action, State } from './state.ts';
+import { strategyOf } from './strategies.ts';
 
 export interface Change {
   readonly before: State;

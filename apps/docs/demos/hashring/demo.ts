@@ -1,14 +1,14 @@
 /** The hash ring demo definition: actions, narration and goals. */
 import { Ring } from '@dsys/hashring';
-import { digestOf } from '../kit/digest.js';
-import { counted } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { intro, narrate } from './narration.js';
-import type { Load, Movement } from './report.js';
-import type { KeySource } from './source.js';
-import { type Action, DEFAULTS, type Options, readAction, readOptions, type State, start, step } from './state.js';
-import { strategyOf } from './strategies.js';
+import { digestOf } from '../kit/digest.ts';
+import { counted } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { intro, narrate } from './narration.ts';
+import type { Load, Movement } from './report.ts';
+import type { KeySource } from './source.ts';
+import { type Action, DEFAULTS, type Options, readAction, readOptions, type State, start, step } from './state.ts';
+import { strategyOf } from './strategies.ts';
 
 export type HashRingDemo = Demo<Options, Action, State>;
 export type HashRingRun = RunInPage<Options, Action, State>;

@@ -1,8 +1,8 @@
 /** The last event in one sentence or two: how many keys moved, how many had to, and which nodes bore it. */
-import { counted, fixed, number, plural } from '../kit/format.js';
-import { due, type Measure, type Movement, maxOverExpected, type Unit } from './report.js';
-import type { Action, State } from './state.js';
-import { strategyOf } from './strategies.js';
+import { counted, fixed, number, plural } from '../kit/format.ts';
+import { due, type Measure, type Movement, maxOverExpected, type Unit } from './report.ts';
+import type { Action, State } from './state.ts';
+import { strategyOf } from './strategies.ts';
 
 export function intro(measure: Measure, state: State): string {
   const { unit } = state;

@@ -1,7 +1,7 @@
 /** Geometry of the ring: position 0 is at twelve o'clock, positions grow clockwise. */
 
 import type { Ring, RingRange } from '@dsys/hashring';
-import type { DemoNode } from './strategies.js';
+import type { DemoNode } from './strategies.ts';
 
 export interface Arc {
   /** Positions `[start, end)`, as shares of the circle, 0..1. */

@@ -2,9 +2,9 @@
  * The measurements on the keys: how many each node holds, and how many a change moved. Shares are of the keys counted, each
  * once, or as often as the list names it.
  */
-import type { KeySet } from '../kit/keys.js';
-import type { State } from './state.js';
-import { strategyOf } from './strategies.js';
+import type { KeySet } from '../kit/keys.ts';
+import type { State } from './state.ts';
+import { strategyOf } from './strategies.ts';
 
 /** Count every distinct key once, or each line of the list: a hot key is one key and many requests. */
 export type Unit = 'keys' | 'lines';

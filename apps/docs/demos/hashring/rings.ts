@@ -1,7 +1,7 @@
 /** The rings that a state stands for. */
 import { Ring } from '@dsys/hashring';
-import type { State } from './state.js';
-import type { DemoNode } from './strategies.js';
+import type { State } from './state.ts';
+import type { DemoNode } from './strategies.ts';
 
 const rings = new WeakMap<State, Ring<DemoNode>>();
 

@@ -1,6 +1,6 @@
 /** The rings of the widgets. Their nodes are named A, B, C and so on. */
 import { Ring } from '@dsys/hashring';
-import type { DemoNode } from './strategies.js';
+import type { DemoNode } from './strategies.ts';
 
 export const nameOf = (slot: number): string => 'ABCDEFGH'[slot]!;
 

@@ -1,6 +1,6 @@
 /** The text that keys are taken from, and what has been measured on it so far. */
-import { type Field, type KeySet, keysOf } from '../kit/keys.js';
-import { Measure } from './report.js';
+import { type Field, type KeySet, keysOf } from '../kit/keys.ts';
+import { Measure } from './report.ts';
 
 export class KeySource {
   readonly title: string;

@@ -1,7 +1,7 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import type { Field } from '../kit/keys.js';
-import type { Unit } from './report.js';
-import { type DemoNode, STRATEGIES, type StrategyName, strategyOf } from './strategies.js';
+import type { Field } from '../kit/keys.ts';
+import type { Unit } from './report.ts';
+import { type DemoNode, STRATEGIES, type StrategyName, strategyOf } from './strategies.ts';
 
 export interface State {
   readonly nodes: readonly DemoNode[];

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** The estimates and error margins of two sketches, compared with the exact counts. */
 import { computed } from 'vue';
-import { number, percent } from '../kit/format.js';
-import type { HllRun } from './demo.js';
-import { type Row, rowsOf } from './sketches.js';
+import { number, percent } from '../kit/format.ts';
+import type { HllRun } from './demo.ts';
+import { type Row, rowsOf } from './sketches.ts';
 
 const props = defineProps<{ run: HllRun }>();
 const rows = computed(() => rowsOf(props.run.state.value));

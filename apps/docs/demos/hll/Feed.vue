@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue';
-import { number, percent } from '../kit/format.js';
+import { number, percent } from '../kit/format.ts';
 import KeyInput from '../kit/KeyInput.vue';
-import { type HllRun, PART_TITLES } from './demo.js';
-import { visitorsIn } from './sketches.js';
-import { COUNTS, MAX_SEED, PARTS, PRECISIONS } from './state.js';
+import { type HllRun, PART_TITLES } from './demo.ts';
+import { visitorsIn } from './sketches.ts';
+import { COUNTS, MAX_SEED, PARTS, PRECISIONS } from './state.ts';
 
 const props = defineProps<{ run: HllRun }>();
 const emit = defineEmits<{ list: [text: string] }>();

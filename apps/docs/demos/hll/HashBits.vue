@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The start of a name's hash. The bits that select a register are boxed, and the zeros after them are underlined. */
 import { computed } from 'vue';
-import { hashBits } from './visitors.js';
+import { hashBits } from './visitors.ts';
 
 const SHOWN_BITS = 18;
 const props = defineProps<{ name: string; indexBits?: number }>();

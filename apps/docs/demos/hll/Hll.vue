@@ -2,18 +2,18 @@
 /** The page of the HyperLogLog: wires the pure parts to the kit's frame. */
 import { computed, ref, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
-import { number } from '../kit/format.js';
+import { number } from '../kit/format.ts';
 import GoalList from '../kit/GoalList.vue';
 import OwnKeys from '../kit/OwnKeys.vue';
-import { useRun } from '../kit/use-run.js';
+import { useRun } from '../kit/use-run.ts';
 import Answers from './Answers.vue';
-import { codeFor } from './code.js';
-import { hllDemo } from './demo.js';
+import { codeFor } from './code.ts';
+import { hllDemo } from './demo.ts';
 import Feed from './Feed.vue';
-import { compareCount } from './own-keys.js';
+import { compareCount } from './own-keys.ts';
 import './hll.css';
 import Registers from './Registers.vue';
-import { rowsOf } from './sketches.js';
+import { rowsOf } from './sketches.ts';
 import Trials from './Trials.vue';
 
 const demo = shallowRef(hllDemo);

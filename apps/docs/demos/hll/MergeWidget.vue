@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** Two servers' sketches and their union, in which a visitor of both counts once. */
 import { computed, ref } from 'vue';
-import { wordsOf } from '../widgets/input.js';
+import { wordsOf } from '../widgets/input.ts';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { smallSketch } from './visitors.js';
+import { smallSketch } from './visitors.ts';
 
 const textA = ref('ann bob mia ada kim');
 const textB = ref('ann bob mia max zoe');

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue';
-import { bytes, counted, number } from '../kit/format.js';
-import type { HllRun } from './demo.js';
+import { bytes, counted, number } from '../kit/format.ts';
+import type { HllRun } from './demo.ts';
 import RegisterField from './RegisterField.vue';
-import { landingOf, sketchOf } from './sketches.js';
+import { landingOf, sketchOf } from './sketches.ts';
 
 const props = defineProps<{ run: HllRun }>();
 const state = computed(() => props.run.state.value);

@@ -2,13 +2,13 @@
 /** The registers of a small HyperLogLog, which grow with the logarithm of the cardinality. */
 import { HyperLogLog } from '@dsys/hll';
 import { computed, ref } from 'vue';
-import { countedKeys } from '../kit/counted-keys.js';
-import { counted, percent } from '../kit/format.js';
+import { countedKeys } from '../kit/counted-keys.ts';
+import { counted, percent } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import HashBits from './HashBits.vue';
-import { landingOf } from './sketches.js';
+import { landingOf } from './sketches.ts';
 
 const PRECISION = 6;
 /** The rank at which a register's bar is full. */

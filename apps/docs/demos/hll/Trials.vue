@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue';
 import BandChart from '../kit/BandChart.vue';
-import { number, percent } from '../kit/format.js';
-import { useSlices } from '../kit/use-slices.js';
-import type { HllRun } from './demo.js';
-import { ESTIMATORS } from './state.js';
-import { FACTORS, NINE_OF_TEN, pointsOf, predictedError, TRIALS, trials } from './trials.js';
+import { number, percent } from '../kit/format.ts';
+import { useSlices } from '../kit/use-slices.ts';
+import type { HllRun } from './demo.ts';
+import { ESTIMATORS } from './state.ts';
+import { FACTORS, NINE_OF_TEN, pointsOf, predictedError, TRIALS, trials } from './trials.ts';
 
 const props = defineProps<{ run: HllRun }>();
 const state = computed(() => props.run.state.value);

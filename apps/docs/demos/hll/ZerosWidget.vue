@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The longest run of leading zeros, as a first guess at the number of distinct names. */
 import { computed, ref } from 'vue';
-import { counted, number } from '../kit/format.js';
+import { counted, number } from '../kit/format.ts';
 import TextField from '../widgets/TextField.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import HashBits from './HashBits.vue';
-import { runsOf } from './visitors.js';
+import { runsOf } from './visitors.ts';
 
 const INITIAL_NAMES = ['kim', 'bob', 'eve'];
 

@@ -1,6 +1,6 @@
 /** The lines that do with the package what the demo just did. */
-import { setOf } from './sketches.js';
-import type { State } from './state.js';
+import { setOf } from './sketches.ts';
+import type { State } from './state.ts';
 
 /** A program that reproduces what is shown. */
 export function codeFor(state: State): string {

@@ -1,10 +1,10 @@
 /** The HyperLogLog demo definition: actions, narration and goals. */
 import { xxh64 } from '@dsys/hash';
-import { digestOf } from '../kit/digest.js';
-import { abridged, counted, number, percent } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { RunInPage } from '../kit/use-run.js';
-import { countRaised, landingOf, type Row, rowsOf, sketchOf } from './sketches.js';
+import { digestOf } from '../kit/digest.ts';
+import { abridged, counted, number, percent } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import { countRaised, landingOf, type Row, rowsOf, sketchOf } from './sketches.ts';
 import {
   type Action,
   DEFAULTS,
@@ -15,7 +15,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 export type HllDemo = Demo<Options, Action, State>;
 export type HllRun = RunInPage<Options, Action, State>;

@@ -1,8 +1,8 @@
 /** A sketch of the reader's list. */
 import { HyperLogLog } from '@dsys/hll';
-import { type ComparisonSteps, inBatches } from '../kit/comparison.js';
-import { bytes, number } from '../kit/format.js';
-import type { KeySet } from '../kit/keys.js';
+import { type ComparisonSteps, inBatches } from '../kit/comparison.ts';
+import { bytes, number } from '../kit/format.ts';
+import type { KeySet } from '../kit/keys.ts';
 
 export function* compareCount({ keys, stream }: KeySet, precision: number): ComparisonSteps {
   const sketch = HyperLogLog.create({ precision });

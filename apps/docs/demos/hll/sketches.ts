@@ -1,8 +1,8 @@
 /** Sketches of two days' visitors, and their estimates compared with the exact counts. */
 import { HyperLogLog, joint } from '@dsys/hll';
-import { countedKeys } from '../kit/counted-keys.js';
-import { PARTS, type Part, type State } from './state.js';
-import { hashBits } from './visitors.js';
+import { countedKeys } from '../kit/counted-keys.ts';
+import { PARTS, type Part, type State } from './state.ts';
+import { hashBits } from './visitors.ts';
 
 /** The set of keys of a part, for `countedKeys`. */
 export const setOf = (seed: number, part: Part): number => 4 * seed + PARTS.indexOf(part);

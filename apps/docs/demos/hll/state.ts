@@ -1,5 +1,5 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.ts';
 
 /** Visitors who came on the first day only, on the second only, on both. */
 export type Part = 'a' | 'b' | 'both';

@@ -1,8 +1,8 @@
 /** Measures the error over seeded trials. Each trial counts a separate stream and is sampled at round numbers. */
 import { HyperLogLog } from '@dsys/hll';
-import { type Band, bandOf } from '../kit/band.js';
-import { countedKeys } from '../kit/counted-keys.js';
-import type { Estimator } from './state.js';
+import { type Band, bandOf } from '../kit/band.ts';
+import { countedKeys } from '../kit/counted-keys.ts';
+import type { Estimator } from './state.ts';
 
 export const TRIALS = 1_000;
 /** Trials between two looks. */

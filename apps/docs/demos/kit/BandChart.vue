@@ -4,7 +4,7 @@
  * line for the prediction. Drawn at its actual size so that text stays legible on a phone.
  */
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
-import { type Band, ticks } from './band.js';
+import { type Band, ticks } from './band.ts';
 
 const props = withDefaults(
   defineProps<{

@@ -6,14 +6,14 @@
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
 import CollapsibleSection from './CollapsibleSection.vue';
 import CopyButton from './CopyButton.vue';
-import { counted } from './format.js';
+import { counted } from './format.ts';
 import HistoryTree from './HistoryTree.vue';
-import { line, pathTo, START } from './history.js';
-import type { Demo } from './run.js';
+import { line, pathTo, START } from './history.ts';
+import type { Demo } from './run.ts';
 import SpeedSelect from './SpeedSelect.vue';
-import type { Play } from './use-play.js';
-import type { RunInPage } from './use-run.js';
-import { useSize } from './use-size.js';
+import type { Play } from './use-play.ts';
+import type { RunInPage } from './use-run.ts';
+import { useSize } from './use-size.ts';
 
 const props = defineProps<{
   demo: Demo<O, A, S>;

@@ -1,9 +1,9 @@
 <script setup lang="ts" generic="A, S">
 import { computed } from 'vue';
 import CollapsibleSection from './CollapsibleSection.vue';
-import { line, pathTo, START } from './history.js';
-import type { Goal } from './run.js';
-import type { RunInPage } from './use-run.js';
+import { line, pathTo, START } from './history.ts';
+import type { Goal } from './run.ts';
+import type { RunInPage } from './use-run.ts';
 
 /** Lists the goals and marks those reached on any branch, or in an earlier run. */
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S>; isFolded?: boolean }>();

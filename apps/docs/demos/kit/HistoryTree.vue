@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="A, S">
 /** The history as rows of events: the current branch, with the other branches below it. */
 import { computed, nextTick, ref, watch } from 'vue';
-import { branches, type History, pathTo, START } from './history.js';
+import { branches, type History, pathTo, START } from './history.ts';
 
 const props = defineProps<{ history: History<A>; label: (action: A) => string }>();
 const emit = defineEmits<{ go: [step: number] }>();

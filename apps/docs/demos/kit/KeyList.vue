@@ -1,9 +1,9 @@
 <script setup lang="ts">
 /** Takes a list of keys or an access log, pasted or from a file, and describes the list in use. Nothing leaves the page. */
 import { ref, useId } from 'vue';
-import { counted } from './format.js';
-import { type Field, type KeySet, keysOf } from './keys.js';
-import { takeLongPaste } from './paste.js';
+import { counted } from './format.ts';
+import { type Field, type KeySet, keysOf } from './keys.ts';
+import { takeLongPaste } from './paste.ts';
 
 defineProps<{
   heading: string;

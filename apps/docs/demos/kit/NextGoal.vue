@@ -4,9 +4,9 @@
  * reached, it shows the slot.
  */
 import { computed, ref, watch } from 'vue';
-import { pathTo } from './history.js';
-import type { Goal } from './run.js';
-import type { RunInPage } from './use-run.js';
+import { pathTo } from './history.ts';
+import type { Goal } from './run.ts';
+import type { RunInPage } from './use-run.ts';
 
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S> }>();
 

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** Feeds the reader's list to a sketch, and compares its answers with the exact ones. */
 import { computed, ref, shallowRef } from 'vue';
-import type { ComparisonSteps } from './comparison.js';
+import type { ComparisonSteps } from './comparison.ts';
 import KeyInput from './KeyInput.vue';
 import KeyList from './KeyList.vue';
-import { type Field, type KeySet, keysOf } from './keys.js';
-import { useSlices } from './use-slices.js';
+import { type Field, type KeySet, keysOf } from './keys.ts';
+import { useSlices } from './use-slices.ts';
 
 const props = defineProps<{
   compare: (keySet: KeySet) => ComparisonSteps;

@@ -2,7 +2,7 @@
  * Keys for the ring and the sketches: from the bundled log, or from a list that the reader pastes or drops. Text in, distinct keys out;
  * nothing here keeps or sends anything.
  */
-import { counted } from './format.js';
+import { counted } from './format.ts';
 
 /** The part of a log line that is the key. A plain list has only `line`. */
 export type Field = 'path' | 'client' | 'line';

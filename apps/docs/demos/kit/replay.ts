@@ -1,6 +1,6 @@
 /** Runs a history through a demo's pure functions, remembering the state after every step. */
-import { type History, pathTo, START } from './history.js';
-import type { Demo, Goal, Run } from './run.js';
+import { type History, pathTo, START } from './history.ts';
+import type { Demo, Goal, Run } from './run.ts';
 
 /** The states of one run, computed lazily. Steps are immutable, so cached states stay valid. */
 export class Replay<O, A, S> {

@@ -2,7 +2,7 @@
  * A run is plain data: the demo, its options and the actions. A link encodes a run and replays its actions, and tests
  * use the same JSON as a fixture.
  */
-import { type History, START } from './history.js';
+import { type History, START } from './history.ts';
 
 /** A demo definition: pure functions over plain data, and parsers for untrusted links. */
 export interface Demo<Options, Action, State> {

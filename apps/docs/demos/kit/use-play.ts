@@ -3,9 +3,9 @@
  * demo's automatic events.
  */
 import { type ComputedRef, computed, onBeforeUnmount, type Ref, ref, shallowRef, watch } from 'vue';
-import { followers } from './history.js';
-import { readingMs } from './reading-time.js';
-import type { RunInPage } from './use-run.js';
+import { followers } from './history.ts';
+import { readingMs } from './reading-time.ts';
+import type { RunInPage } from './use-run.ts';
 
 /** Minimum time between events at normal speed, for the animation. Playback waits longer if the caption needs it. */
 export const TICK_MS = 1_000;

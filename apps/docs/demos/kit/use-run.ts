@@ -11,9 +11,9 @@ import {
   shallowRef,
   watch,
 } from 'vue';
-import { back, emptyHistory, followers, forward, goTo, type History, record, START } from './history.js';
-import { checkLink, Replay } from './replay.js';
-import { type Demo, decodeRun, encodeRun, type Goal, MAX_LINK_LENGTH, MAX_STEPS } from './run.js';
+import { back, emptyHistory, followers, forward, goTo, type History, record, START } from './history.ts';
+import { checkLink, Replay } from './replay.ts';
+import { type Demo, decodeRun, encodeRun, type Goal, MAX_LINK_LENGTH, MAX_STEPS } from './run.ts';
 
 export interface RunInPage<O, A, S> {
   readonly history: Readonly<ShallowRef<History<A>>>;

@@ -1,6 +1,6 @@
 /** Something that the user has selected in a demo's picture, such as a node or a message. */
 import { type ShallowRef, shallowRef, watch } from 'vue';
-import type { RunInPage } from './use-run.js';
+import type { RunInPage } from './use-run.ts';
 
 /** The selected ID, or null. The selection ends on Reset, and when `exists` no longer finds its subject. */
 export function useSelection<Id, O, A, S>(

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** The timeline of each process, with a legend. The slot is placed beside each process's status. */
-import type { LockEvent } from './cluster.js';
+import type { LockEvent } from './cluster.ts';
 import './lock.css';
-import type { Id } from './processes.js';
-import { believedToken } from './story.js';
-import { lanesOf } from './timeline.js';
+import type { Id } from './processes.ts';
+import { believedToken } from './story.ts';
+import { lanesOf } from './timeline.ts';
 
 const props = defineProps<{ events: readonly LockEvent[]; nowMs: number }>();
 

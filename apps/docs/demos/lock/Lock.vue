@@ -2,12 +2,12 @@
 /** The lock demo: a timeline of the three processes, and below it what the store and the resource know. */
 import { computed } from 'vue';
 import SpeedSelect from '../kit/SpeedSelect.vue';
-import { TTL_SECONDS } from './cluster.js';
+import { TTL_SECONDS } from './cluster.ts';
 import Lanes from './Lanes.vue';
 import './lock.css';
-import type { Id } from './processes.js';
-import { captionOf, isStale } from './story.js';
-import { useLock } from './use-lock.js';
+import type { Id } from './processes.ts';
+import { captionOf, isStale } from './story.ts';
+import { useLock } from './use-lock.ts';
 
 const { snapshot, isPlaying, speed, checksTokens, failure, restart, toggle, forward, togglePaused } = useLock();
 

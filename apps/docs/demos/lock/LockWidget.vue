@@ -4,9 +4,9 @@ import { computed, ref, shallowReactive, watch } from 'vue';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import StepButtons from '../widgets/StepButtons.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import type { LockEvent } from './cluster.js';
+import type { LockEvent } from './cluster.ts';
 import Lanes from './Lanes.vue';
-import { captionOf, isStale } from './story.js';
+import { captionOf, isStale } from './story.ts';
 
 const props = defineProps<{ topic: 'lease' | 'fencing' }>();
 
@@ -34,7 +34,7 @@ const failure = ref('');
 
 watch([index, check], async ([, setting]) => {
   try {
-    const { recordStory } = await import('./recording.js');
+    const { recordStory } = await import('./recording.ts');
     if (!stories.has(setting)) stories.set(setting, await recordStory(setting === 'on'));
   } catch (error) {
     failure.value = `The cluster could not be started (${String(error)}). Reload the page to try again.`;

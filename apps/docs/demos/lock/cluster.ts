@@ -9,8 +9,8 @@ import type { KvMember } from '@dsys/kv';
 import { openKvIn } from '@dsys/kv/testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { ProcessClock } from './process-clock.js';
-import { IDS, type Id } from './processes.js';
+import { ProcessClock } from './process-clock.ts';
+import { IDS, type Id } from './processes.ts';
 
 export const TTL_SECONDS = 5;
 /** The time that a holder needs to prepare each write. */

@@ -1,6 +1,6 @@
 /** Runs the lock demo's story to its end at once, for the widgets. */
-import { LockCluster, type LockEvent } from './cluster.js';
-import { storyAction } from './story.js';
+import { LockCluster, type LockEvent } from './cluster.ts';
+import { storyAction } from './story.ts';
 
 export async function recordStory(checksTokens: boolean): Promise<readonly LockEvent[]> {
   const cluster = await LockCluster.start();

@@ -1,6 +1,6 @@
 /** The guided run, and the captions of the lock demo. Both follow from the events that the cluster has recorded. */
-import type { LockEvent } from './cluster.js';
-import type { Id } from './processes.js';
+import type { LockEvent } from './cluster.ts';
+import type { Id } from './processes.ts';
 
 export type StoryAction = { readonly type: 'pause' | 'resume'; readonly id: Id } | { readonly type: 'stop' };
 

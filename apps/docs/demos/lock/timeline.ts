@@ -1,7 +1,7 @@
 /** The recent events as one lane per process. Positions are percentages of the lane's width. */
-import type { LockEvent } from './cluster.js';
-import { IDS, type Id } from './processes.js';
-import { isStale } from './story.js';
+import type { LockEvent } from './cluster.ts';
+import { IDS, type Id } from './processes.ts';
+import { isStale } from './story.ts';
 
 /** The time span that is shown, which fits the guided run. */
 export const WINDOW_MS = 18_000;

@@ -1,8 +1,8 @@
 /** Runs the lock cluster in a page: real time drives its virtual time, and each change is published as a snapshot. */
 import { onBeforeUnmount, ref, shallowRef } from 'vue';
-import { LockCluster, type LockEvent, type StoreView, TICK_MS } from './cluster.js';
-import { IDS, type Id } from './processes.js';
-import { storyAction } from './story.js';
+import { LockCluster, type LockEvent, type StoreView, TICK_MS } from './cluster.ts';
+import { IDS, type Id } from './processes.ts';
+import { storyAction } from './story.ts';
 
 interface Snapshot {
   readonly nowMs: number;

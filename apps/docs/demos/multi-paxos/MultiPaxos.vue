@@ -3,7 +3,7 @@ import NextGoal from '../kit/NextGoal.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import './multi-paxos.css';
 import Slots from './Slots.vue';
-import { multiPaxosScene } from './scene.js';
+import { multiPaxosScene } from './scene.ts';
 </script>
 
 <template>

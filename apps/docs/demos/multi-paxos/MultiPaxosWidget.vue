@@ -3,8 +3,8 @@
 import ScriptPlayer from '../player/ScriptPlayer.vue';
 import './multi-paxos.css';
 import Slots from './Slots.vue';
-import { multiPaxosScene } from './scene.js';
-import { SCRIPTS } from './scripts.js';
+import { multiPaxosScene } from './scene.ts';
+import { SCRIPTS } from './scripts.ts';
 
 defineProps<{ topic: string }>();
 </script>

@@ -3,8 +3,8 @@
 import type { MultiPaxosTypes } from '@dsys/paxos';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
-import { colourOf, type Stage } from '../player/scene.js';
-import { slotTable } from './slots.js';
+import { colourOf, type Stage } from '../player/scene.ts';
+import { slotTable } from './slots.ts';
 
 const props = defineProps<{ stage: Stage<MultiPaxosTypes> }>();
 const table = computed(() => slotTable(props.stage));

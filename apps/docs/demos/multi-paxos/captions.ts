@@ -1,9 +1,9 @@
 /** Short captions for Multi-Paxos. */
 import { compareBallots, type LogState, type MultiPaxosTypes } from '@dsys/paxos';
-import { ballotNumber } from '../paxos/labels.js';
-import type { Brief } from '../player/captions.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { chosenIn, inSlots, isRecovered, labelOfMessage, shortSlots, stateIn } from './narration.js';
+import { ballotNumber } from '../paxos/labels.ts';
+import type { Brief } from '../player/captions.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { chosenIn, inSlots, isRecovered, labelOfMessage, shortSlots, stateIn } from './narration.ts';
 
 export const brief: Brief<MultiPaxosTypes> = {
   headline: (before, after, act) =>

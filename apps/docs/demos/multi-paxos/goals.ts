@@ -1,8 +1,8 @@
 /** The goals of the log, one thing after the other. */
 import type { LogState, MultiPaxosTypes, SlotEntry } from '@dsys/paxos';
-import type { SceneGoal, Stage } from '../player/scene.js';
-import { stepsBy } from '../player/states.js';
-import { chosenIn, isRecovered, stateIn } from './narration.js';
+import type { SceneGoal, Stage } from '../player/scene.ts';
+import { stepsBy } from '../player/states.ts';
+import { chosenIn, isRecovered, stateIn } from './narration.ts';
 
 type LogStage = Stage<MultiPaxosTypes>;
 

@@ -9,13 +9,13 @@ import {
   type SlotEntry,
 } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
-import { plural } from '../kit/format.js';
-import { shortBallot } from '../paxos/labels.js';
-import { type Act, listed } from '../player/acts.js';
-import { clientResponses } from '../player/clients.js';
-import type { Stage } from '../player/scene.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { valueIn } from './system.js';
+import { plural } from '../kit/format.ts';
+import { shortBallot } from '../paxos/labels.ts';
+import { type Act, listed } from '../player/acts.ts';
+import { clientResponses } from '../player/clients.ts';
+import type { Stage } from '../player/scene.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { valueIn } from './system.ts';
 
 type LogStep = Step<MultiPaxosTypes, LogState>;
 

@@ -1,16 +1,16 @@
 /** Multi-Paxos in the player: three nodes, of which one leads. */
 import type { MultiPaxosTypes } from '@dsys/paxos';
 import { named } from '@dsys/sim';
-import { shortBallot } from '../paxos/labels.js';
-import { nextLetter } from '../player/clients.js';
-import type { NodeLook, Scene, Stage } from '../player/scene.js';
-import { statesBy, stepsBy } from '../player/states.js';
-import { firstToFire } from '../player/timers.js';
-import { brief } from './captions.js';
-import { goals } from './goals.js';
-import { changesOf, chosenIn, labelOfMessage, stateIn } from './narration.js';
-import { threeNodes } from './system.js';
-import { tour } from './tour.js';
+import { shortBallot } from '../paxos/labels.ts';
+import { nextLetter } from '../player/clients.ts';
+import type { NodeLook, Scene, Stage } from '../player/scene.ts';
+import { statesBy, stepsBy } from '../player/states.ts';
+import { firstToFire } from '../player/timers.ts';
+import { brief } from './captions.ts';
+import { goals } from './goals.ts';
+import { changesOf, chosenIn, labelOfMessage, stateIn } from './narration.ts';
+import { threeNodes } from './system.ts';
+import { tour } from './tour.ts';
 
 const TONES = { follower: 'plain', candidate: 'asks', leader: 'leads' } as const;
 const TIMEOUTS = { follower: 'Time out', candidate: 'Ask again', leader: 'Heartbeat' } as const;

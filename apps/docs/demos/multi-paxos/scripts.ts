@@ -1,6 +1,6 @@
 /** The runs of the Multi-Paxos widgets. `test/widgets.test.ts` checks the captions against the nodes. */
-import { ask } from '../paxos/scenarios.js';
-import type { Script } from '../player/script.js';
+import { ask } from '../paxos/scenarios.ts';
+import type { Script } from '../player/script.ts';
 
 const slots: Script = [
   ['Three nodes have empty logs and no leader.', []],

@@ -1,10 +1,10 @@
 /** The logs of all nodes side by side, as plain data: a row a node, a column a slot. */
 import type { LogState, MultiPaxosTypes } from '@dsys/paxos';
-import { ballotNumber } from '../paxos/labels.js';
-import type { Stage } from '../player/scene.js';
-import { statesBy } from '../player/states.js';
-import { stateIn } from './narration.js';
-import { valueIn } from './system.js';
+import { ballotNumber } from '../paxos/labels.ts';
+import type { Stage } from '../player/scene.ts';
+import { statesBy } from '../player/states.ts';
+import { stateIn } from './narration.ts';
+import { valueIn } from './system.ts';
 
 /** One slot as one node knows it. A hole has no vote, and lies before a slot that has one. */
 export type Cell =

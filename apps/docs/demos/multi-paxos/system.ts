@@ -1,7 +1,7 @@
 /** The simulated Multi-Paxos system: a log on three nodes, and the invariants on its slots. */
 import { type MultiPaxosCore, type MultiPaxosTypes, multiPaxos, type SlotEntry } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from '../paxos/labels.js';
+import { textOf } from '../paxos/labels.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 

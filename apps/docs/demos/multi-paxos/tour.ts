@@ -1,7 +1,7 @@
 /** The guided first minute of Multi-Paxos. `test/tour.test.ts` checks the captions' claims against the nodes' states. */
-import { ask } from '../paxos/scenarios.js';
-import { linksBetween, severing } from '../player/acts.js';
-import type { Chapter } from '../player/tour.js';
+import { ask } from '../paxos/scenarios.ts';
+import { linksBetween, severing } from '../player/acts.ts';
+import type { Chapter } from '../player/tour.ts';
 
 export const tour: readonly Chapter[] = [
   {

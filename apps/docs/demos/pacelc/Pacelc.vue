@@ -2,15 +2,15 @@
 /** The page of PACELC: wires the pure parts to the kit's frame. */
 import { computed, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
-import { percent } from '../kit/format.js';
+import { percent } from '../kit/format.ts';
 import GoalList from '../kit/GoalList.vue';
-import { usePlay } from '../kit/use-play.js';
-import { useRun } from '../kit/use-run.js';
-import { codeFor } from './code.js';
-import { inMs, pacelcDemo, rules } from './demo.js';
+import { usePlay } from '../kit/use-play.ts';
+import { useRun } from '../kit/use-run.ts';
+import { codeFor } from './code.ts';
+import { inMs, pacelcDemo, rules } from './demo.ts';
 import './pacelc.css';
 import Plot from './Plot.vue';
-import { labelOf, ORDER, SETTINGS, type Setting } from './state.js';
+import { labelOf, ORDER, SETTINGS, type Setting } from './state.ts';
 
 const run = useRun(shallowRef(pacelcDemo));
 const play = usePlay(run, rules);

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Latency against stale reads: a point for each setting that was measured, with its number in the table. */
 import { computed } from 'vue';
-import { ORDER, requestMs, type Setting, type State } from './state.js';
+import { ORDER, requestMs, type Setting, type State } from './state.ts';
 
 const props = defineProps<{ state: State; shown: Setting | null }>();
 

@@ -1,5 +1,5 @@
 /** The program that measures the same. */
-import { ORDER, PAIRS, type State } from './state.js';
+import { ORDER, PAIRS, type State } from './state.ts';
 
 const STORES: Readonly<Record<string, string>> = {
   linearizable: "quorumStore({ rule: 'linearizable' })",

@@ -1,8 +1,8 @@
 /** The PACELC demo definition: actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import { percent } from '../kit/format.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
+import { digestOf } from '../kit/digest.ts';
+import { percent } from '../kit/format.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
 import {
   type Action,
   type Network,
@@ -16,7 +16,7 @@ import {
   type State,
   start,
   step,
-} from './state.js';
+} from './state.ts';
 
 const COUNTRY: Network = { delayMs: 10, afterMs: 0 };
 

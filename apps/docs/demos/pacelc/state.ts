@@ -1,7 +1,7 @@
 /** The state of the demo: one network, and what each setting that was measured costs and gives in it. */
 import { quorumStore, raftStore } from '@dsys/examples/testing/classify/stores.js';
 import { classify, runStoreScenario, type StoreStep, type StoreTrial } from '@dsys/theorems';
-import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, integerIn, oneOf, unknownStep } from '../kit/read.ts';
 
 /** The settings, in the order in which they are measured. */
 export const SETTINGS = {

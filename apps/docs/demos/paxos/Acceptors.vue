@@ -3,11 +3,11 @@
 import type { PaxosTypes } from '@dsys/paxos';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
-import type { Stage } from '../player/scene.js';
-import { recovered } from '../player/states.js';
-import { colourOfValue } from './colours.js';
-import { shortBallot, textOf } from './labels.js';
-import { describeBallot, stateIn } from './narration.js';
+import type { Stage } from '../player/scene.ts';
+import { recovered } from '../player/states.ts';
+import { colourOfValue } from './colours.ts';
+import { shortBallot, textOf } from './labels.ts';
+import { describeBallot, stateIn } from './narration.ts';
 
 const props = defineProps<{ stage: Stage<PaxosTypes> }>();
 const rows = computed(() =>

@@ -2,8 +2,8 @@
 /** Messages and round trips per decision, compared with Raft. The protocols run on demand. */
 import { shallowRef } from 'vue';
 import CollapsibleSection from '../kit/CollapsibleSection.vue';
-import { counted } from '../kit/format.js';
-import type { Cost } from './cost.js';
+import { counted } from '../kit/format.ts';
+import type { Cost } from './cost.ts';
 
 defineProps<{ arrived: number }>();
 
@@ -11,7 +11,7 @@ const costs = shallowRef<readonly Cost[]>([]);
 
 async function count(event: Event): Promise<void> {
   if (!(event.target as HTMLDetailsElement).open || costs.value.length > 0) return;
-  costs.value = (await import('./cost.js')).costs();
+  costs.value = (await import('./cost.ts')).costs();
 }
 </script>
 

@@ -1,11 +1,11 @@
 <script setup lang="ts">
-import { type History, pathTo } from '../kit/history.js';
+import { type History, pathTo } from '../kit/history.ts';
 import NextGoal from '../kit/NextGoal.vue';
 import WorldPlayer from '../player/WorldPlayer.vue';
 import Acceptors from './Acceptors.vue';
 import Costs from './Costs.vue';
 import './paxos.css';
-import { paxosScene } from './scene.js';
+import { paxosScene } from './scene.ts';
 
 /** How many messages have arrived on the way to the event that is shown. */
 const arrivedIn = (history: History<string>): number =>

@@ -3,8 +3,8 @@
 import ScriptPlayer from '../player/ScriptPlayer.vue';
 import Acceptors from './Acceptors.vue';
 import './paxos.css';
-import { paxosScene } from './scene.js';
-import { SCRIPTS } from './scripts.js';
+import { paxosScene } from './scene.ts';
+import { SCRIPTS } from './scripts.ts';
 
 defineProps<{ topic: string }>();
 </script>

@@ -1,9 +1,9 @@
 /** Short captions and labels for Paxos. */
 import type { Ballot, PaxosCore, PaxosTypes } from '@dsys/paxos';
-import type { Brief } from '../player/captions.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { shortBallot, textOf } from './labels.js';
-import { labelOfMessage, roleOf, stateIn } from './narration.js';
+import type { Brief } from '../player/captions.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { shortBallot, textOf } from './labels.ts';
+import { labelOfMessage, roleOf, stateIn } from './narration.ts';
 
 type State = PaxosCore['state'];
 

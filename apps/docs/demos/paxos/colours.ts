@@ -1,8 +1,8 @@
 /** Colours nodes and messages by the value that they hold or carry. */
 import type { PaxosTypes } from '@dsys/paxos';
-import type { Scene } from '../player/scene.js';
-import { textOf } from './labels.js';
-import { stateIn } from './narration.js';
+import type { Scene } from '../player/scene.ts';
+import { textOf } from './labels.ts';
+import { stateIn } from './narration.ts';
 
 /** A link can propose any word, so only the two known values become part of a CSS name. */
 export function colourOfValue(value: Uint8Array | null | undefined): string {

@@ -1,9 +1,9 @@
 /** The goals of Paxos, one thing after the other. */
 import type { PaxosTypes } from '@dsys/paxos';
-import type { SceneGoal, Stage } from '../player/scene.js';
-import { textOf } from './labels.js';
-import { statesOf } from './narration.js';
-import { accepts, ask, duel, prepares } from './scenarios.js';
+import type { SceneGoal, Stage } from '../player/scene.ts';
+import { textOf } from './labels.ts';
+import { statesOf } from './narration.ts';
+import { accepts, ask, duel, prepares } from './scenarios.ts';
 
 const isChosen = (stage: Stage<PaxosTypes>): boolean =>
   [...statesOf(stage).values()].some(({ saved }) => saved.chosen !== null);

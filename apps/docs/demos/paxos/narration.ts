@@ -1,11 +1,11 @@
 /** Describes Paxos node states, messages and the reason for each event. */
 import type { Ballot, PaxosCore, PaxosTypes } from '@dsys/paxos';
 import type { SimNode } from '@dsys/sim';
-import { type Act, listed } from '../player/acts.js';
-import { historySince } from '../player/clients.js';
-import type { NodeLook, Stage } from '../player/scene.js';
-import { statesBy } from '../player/states.js';
-import { shortBallot, textOf } from './labels.js';
+import { type Act, listed } from '../player/acts.ts';
+import { historySince } from '../player/clients.ts';
+import type { NodeLook, Stage } from '../player/scene.ts';
+import { statesBy } from '../player/states.ts';
+import { shortBallot, textOf } from './labels.ts';
 
 type State = PaxosCore['state'];
 

@@ -1,14 +1,14 @@
 /** Paxos in the player: the learner between the proposers, and the acceptors below them. */
 import type { PaxosTypes } from '@dsys/paxos';
 import { named, type System, World } from '@dsys/sim';
-import type { NodeLook, Scene, Stage, Variant } from '../player/scene.js';
-import { firstToFire } from '../player/timers.js';
-import { brief, pictureLabelOf } from './captions.js';
-import { colours } from './colours.js';
-import { goals } from './goals.js';
-import { changesOf, isProposing, knows, labelOfMessage, memoryOf, roleOf, stateIn, toneOf } from './narration.js';
-import { fastRound, forgetfulAcceptors, gridOfFour, threeAcceptors } from './system.js';
-import { tour } from './tour.js';
+import type { NodeLook, Scene, Stage, Variant } from '../player/scene.ts';
+import { firstToFire } from '../player/timers.ts';
+import { brief, pictureLabelOf } from './captions.ts';
+import { colours } from './colours.ts';
+import { goals } from './goals.ts';
+import { changesOf, isProposing, knows, labelOfMessage, memoryOf, roleOf, stateIn, toneOf } from './narration.ts';
+import { fastRound, forgetfulAcceptors, gridOfFour, threeAcceptors } from './system.ts';
+import { tour } from './tour.ts';
 
 /** The nodes that want to know the decision. */
 const ALL = ['p1', 'p2', 'l1'];

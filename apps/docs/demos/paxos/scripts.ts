@@ -1,6 +1,6 @@
 /** The runs of the Paxos widgets. `test/widgets.test.ts` checks the captions against the nodes. */
-import type { Script } from '../player/script.js';
-import { ask } from './scenarios.js';
+import type { Script } from '../player/script.ts';
+import { ask } from './scenarios.ts';
 
 const ballot: Script = [
   ['Two proposers, three acceptors and a learner must agree on red or blue.', []],

@@ -4,7 +4,7 @@
 import type { Protocol, ProtocolTypes } from '@dsys/core';
 import { type PaxosInstance, type PaxosTypes, paxos } from '@dsys/paxos';
 import type { Monitor, System } from '@dsys/sim';
-import { textOf } from './labels.js';
+import { textOf } from './labels.ts';
 
 /** A client's request to a proposer: to propose this word. */
 export type Op = string;

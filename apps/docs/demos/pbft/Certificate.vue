@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Votes of one kind at one receiver, with a cell per replica. An in-flight vote is a button that delivers it. */
-import { type InFlightMessage, initialOf } from './messages.js';
-import type { Cell, Row } from './vote-table.js';
+import { type InFlightMessage, initialOf } from './messages.ts';
+import type { Cell, Row } from './vote-table.ts';
 
 const props = defineProps<{
   row: Row;

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** Draws the message-flow diagram. Time runs to the right. The slot replaces the legend. */
 import { computed, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import type { Column } from './flow.js';
-import { REPLICAS } from './system.js';
+import type { Column } from './flow.ts';
+import { REPLICAS } from './system.ts';
 
 const props = defineProps<{ client: string; columns: readonly Column[]; faulty: readonly string[] }>();
 

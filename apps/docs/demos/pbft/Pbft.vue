@@ -3,18 +3,18 @@
 import { computed, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import { pathTo } from '../kit/history.js';
-import { usePlay } from '../kit/use-play.js';
-import { useRun } from '../kit/use-run.js';
-import { codeFor } from './code.js';
-import { goals, pbftDemo, rules } from './demo.js';
+import { pathTo } from '../kit/history.ts';
+import { usePlay } from '../kit/use-play.ts';
+import { useRun } from '../kit/use-run.ts';
+import { codeFor } from './code.ts';
+import { goals, pbftDemo, rules } from './demo.ts';
 import Flow from './Flow.vue';
 import './flow.css';
-import { flowOf } from './flow.js';
+import { flowOf } from './flow.ts';
 import './pbft.css';
 import Picture from './Picture.vue';
-import { canWait, hasTimers, traitorsIn } from './state.js';
-import type { Scene } from './system.js';
+import { canWait, hasTimers, traitorsIn } from './state.ts';
+import type { Scene } from './system.ts';
 
 const run = useRun(shallowRef(pbftDemo));
 const play = usePlay(run, rules);

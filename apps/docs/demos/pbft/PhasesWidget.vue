@@ -2,12 +2,12 @@
 /** The messages of one request, phase by phase. */
 import { computed } from 'vue';
 import StepButtons from '../widgets/StepButtons.vue';
-import { stepsOf, useSteps } from '../widgets/use-steps.js';
+import { stepsOf, useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { pbftDemo, rules } from './demo.js';
+import { pbftDemo, rules } from './demo.ts';
 import Flow from './Flow.vue';
 import './flow.css';
-import { flowOf } from './flow.js';
+import { flowOf } from './flow.ts';
 
 const first = {
   state: pbftDemo.start({ scene: 'none' }),

@@ -2,11 +2,11 @@
 /** The four replicas with their ledgers, and below them whether these agree. */
 import { computed } from 'vue';
 import Certificate from './Certificate.vue';
-import { type InFlightMessage, ledgerOf, primaryIn, stateIn } from './messages.js';
-import { type Action, differenceIn, hasClient, hasTimers, honestIn, nextRound, type State, timersIn } from './state.js';
-import { BUYERS, REPLICAS } from './system.js';
+import { type InFlightMessage, ledgerOf, primaryIn, stateIn } from './messages.ts';
+import { type Action, differenceIn, hasClient, hasTimers, honestIn, nextRound, type State, timersIn } from './state.ts';
+import { BUYERS, REPLICAS } from './system.ts';
 import Traitor from './Traitor.vue';
-import { repliesTo, rowsOf } from './vote-table.js';
+import { repliesTo, rowsOf } from './vote-table.ts';
 
 const props = defineProps<{
   state: State;

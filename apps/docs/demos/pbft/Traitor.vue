@@ -3,8 +3,8 @@
 import { type Statement, verifyEquivocation } from '@dsys/pbft';
 import { verifyClaim } from '@dsys/pbft/keys';
 import { computed } from 'vue';
-import { CLUSTER, type State } from './state.js';
-import { BUYERS, buyerOf } from './system.js';
+import { CLUSTER, type State } from './state.ts';
+import { BUYERS, buyerOf } from './system.ts';
 
 const props = defineProps<{ state: State; id: string }>();
 

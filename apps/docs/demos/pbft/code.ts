@@ -1,7 +1,7 @@
 /** Generates a program that finds and verifies this run's equivocation proofs. */
 import type { Statement } from '@dsys/pbft';
-import type { State } from './state.js';
-import { clusterOf } from './system.js';
+import type { State } from './state.ts';
+import { clusterOf } from './system.ts';
 
 const hex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 

@@ -1,9 +1,9 @@
 /** The PBFT demo definition (four replicas, up to two Byzantine): actions, narration and goals. */
-import { digestOf } from '../kit/digest.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
-import { initialOf, type Kind, ledgerOf, stateIn } from './messages.js';
-import { intro, narrate } from './narration.js';
+import { digestOf } from '../kit/digest.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
+import { initialOf, type Kind, ledgerOf, stateIn } from './messages.ts';
+import { intro, narrate } from './narration.ts';
 import {
   type Action,
   canWait,
@@ -20,8 +20,8 @@ import {
   start,
   step,
   timersIn,
-} from './state.js';
-import type { Buyer, Scene } from './system.js';
+} from './state.ts';
+import type { Buyer, Scene } from './system.ts';
 
 /** `a>b`: from acme to bolt. */
 const deliveries = (kind: Kind, says: Buyer, links: string): Action[] =>

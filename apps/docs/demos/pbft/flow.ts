@@ -2,9 +2,9 @@
  * The message-flow diagram of the newest request, as in Figure 1 of the PBFT paper: one lane for the client and for each
  * replica, and one column per phase.
  */
-import type { Kind } from './messages.js';
-import { type Action, differenceIn, hasClient, messagesIn, nextBuyer, nextRound, type State } from './state.js';
-import { BUYERS, REPLICAS } from './system.js';
+import type { Kind } from './messages.ts';
+import { type Action, differenceIn, hasClient, messagesIn, nextBuyer, nextRound, type State } from './state.ts';
+import { BUYERS, REPLICAS } from './system.ts';
 
 export type Phase = Kind | 'REQUEST';
 

@@ -4,8 +4,8 @@
  */
 import type { PbftCore, PbftMessage, PbftState, PbftTypes, Signature } from '@dsys/pbft';
 import { type Frame, named, type World } from '@dsys/sim';
-import type { Ledger } from './ledger.js';
-import { buyerOf, clusterOf, protocol, REPLICAS } from './system.js';
+import type { Ledger } from './ledger.ts';
+import { buyerOf, clusterOf, protocol, REPLICAS } from './system.ts';
 
 export type Net = World<PbftTypes, string>;
 

@@ -1,10 +1,10 @@
 /** Captions: each event in the paper's terms, in at most 15 words. */
-import { plural } from '../kit/format.js';
-import { listed } from '../player/acts.js';
-import { type InFlightMessage, ledgerOf, primaryIn, shownEntry, stateIn, suspectedBy } from './messages.js';
-import { type Action, differenceIn, honestIn, nextRound, type State, traitorsIn } from './state.js';
-import { buyerOf } from './system.js';
-import { rowsOf } from './vote-table.js';
+import { plural } from '../kit/format.ts';
+import { listed } from '../player/acts.ts';
+import { type InFlightMessage, ledgerOf, primaryIn, shownEntry, stateIn, suspectedBy } from './messages.ts';
+import { type Action, differenceIn, honestIn, nextRound, type State, traitorsIn } from './state.ts';
+import { buyerOf } from './system.ts';
+import { rowsOf } from './vote-table.ts';
 
 /** `bolt has`, `bolt and corn have`, `All four have`. */
 const have = (ids: readonly string[]): string =>

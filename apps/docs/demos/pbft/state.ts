@@ -1,7 +1,7 @@
 /** The demo's state and actions. */
 import { checkCluster, type EquivocationProof, findEquivocations, type Statement, statementsOf } from '@dsys/pbft';
 import { named, World } from '@dsys/sim';
-import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
+import { fieldsOf, oneOf, unknownStep } from '../kit/read.ts';
 import {
   type InFlightMessage,
   KINDS,
@@ -13,8 +13,8 @@ import {
   settle,
   stateIn,
   suspectedBy,
-} from './messages.js';
-import { BUYERS, type Buyer, clusterOf, REPLICAS, SCENES, type Scene, systemOf } from './system.js';
+} from './messages.ts';
+import { BUYERS, type Buyer, clusterOf, REPLICAS, SCENES, type Scene, systemOf } from './system.ts';
 
 export interface State {
   readonly scene: Scene;

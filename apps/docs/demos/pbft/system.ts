@@ -9,8 +9,8 @@
  */
 import { type PbftCluster, type PbftCore, type PbftMessage, type PbftTypes, pbft, UNSIGNED } from '@dsys/pbft';
 import type { OutgoingFrame, System, Tamper } from '@dsys/sim';
-import { guardOf, publicKeyOf, requestOf } from './keys.js';
-import { Ledger } from './ledger.js';
+import { guardOf, publicKeyOf, requestOf } from './keys.ts';
+import { Ledger } from './ledger.ts';
 
 export const REPLICAS: readonly string[] = ['acme', 'bolt', 'corn', 'dune'];
 

@@ -5,9 +5,9 @@
  *                         Ann  Ann  ···       ··· is in flight: a click delivers it
  */
 import type { Vote } from '@dsys/pbft';
-import { type InFlightMessage, type Kind, ledgerOf, messagesTo, primaryIn, shownEntry, stateIn } from './messages.js';
-import { hasTimers, repliesIn, type State, traitorsIn } from './state.js';
-import { BUYERS, type Buyer, buyerOf, REPLICAS } from './system.js';
+import { type InFlightMessage, type Kind, ledgerOf, messagesTo, primaryIn, shownEntry, stateIn } from './messages.ts';
+import { hasTimers, repliesIn, type State, traitorsIn } from './state.ts';
+import { BUYERS, type Buyer, buyerOf, REPLICAS } from './system.ts';
 
 /** One vote: received, in flight, or neither. */
 export interface Cell {

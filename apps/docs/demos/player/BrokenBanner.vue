@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="V extends ProtocolTypes">
 /** Warns that the run uses a protocol with an injected bug, and states the lesson once an invariant is violated. */
 import type { ProtocolTypes } from '@dsys/core';
-import type { Variant } from './scene.js';
+import type { Variant } from './scene.ts';
 
 defineProps<{ variant: Variant<V>; violation: object | null }>();
 const emit = defineEmits<{ leave: [] }>();

@@ -6,12 +6,12 @@
 import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed, ref } from 'vue';
-import { counted } from '../kit/format.js';
-import { actorsOf, readAct, severing } from './acts.js';
-import { briefLabelOf } from './captions.js';
+import { counted } from '../kit/format.ts';
+import { actorsOf, readAct, severing } from './acts.ts';
+import { briefLabelOf } from './captions.ts';
 import FrameButtons from './FrameButtons.vue';
-import { cross, inRows, onCircle, placeLabels, textWidth } from './layout.js';
-import { cssColourOf, isWaiting, type Scene, type Stage, shownNodes } from './scene.js';
+import { cross, inRows, onCircle, placeLabels, textWidth } from './layout.ts';
+import { cssColourOf, isWaiting, type Scene, type Stage, shownNodes } from './scene.ts';
 
 const props = defineProps<{
   scene: Scene<V>;

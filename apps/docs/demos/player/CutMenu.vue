@@ -2,8 +2,8 @@
 /** Creates partitions and one-way cuts without a pointer: choose the nodes on one side and the directions to cut. */
 import type { ProtocolTypes } from '@dsys/core';
 import { computed, ref } from 'vue';
-import { cutLinks, linksBetween, severing } from './acts.js';
-import { type Scene, type Stage, shownNodes } from './scene.js';
+import { cutLinks, linksBetween, severing } from './acts.ts';
+import { type Scene, type Stage, shownNodes } from './scene.ts';
 
 const props = defineProps<{ scene: Scene<V>; stage: Stage<V> }>();
 const emit = defineEmits<{ act: [id: string] }>();

@@ -4,8 +4,8 @@ import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
 import { computed } from 'vue';
 import FrameButtons from './FrameButtons.vue';
-import { labelOf } from './narration.js';
-import type { Scene, Stage } from './scene.js';
+import { labelOf } from './narration.ts';
+import type { Scene, Stage } from './scene.ts';
 
 const props = defineProps<{ scene: Scene<V>; stage: Stage<V>; actions: readonly SimAction[] }>();
 const emit = defineEmits<{ act: [id: string] }>();

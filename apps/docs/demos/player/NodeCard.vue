@@ -3,8 +3,8 @@
 import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
 import { computed, ref, watch } from 'vue';
-import type { Scene, Stage } from './scene.js';
-import { type Slot, slotsAfter } from './slots.js';
+import type { Scene, Stage } from './scene.ts';
+import { type Slot, slotsAfter } from './slots.ts';
 
 const props = defineProps<{
   scene: Scene<V>;

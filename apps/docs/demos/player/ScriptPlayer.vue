@@ -2,15 +2,15 @@
 /** A widget that steps through a script, and animates the messages of each step. The slot shows the nodes' state. */
 import type { ProtocolTypes } from '@dsys/core';
 import { computed, ref, watch } from 'vue';
-import { useRounds } from '../replicas/use-rounds.js';
+import { useRounds } from '../replicas/use-rounds.ts';
 import StepButtons from '../widgets/StepButtons.vue';
-import { useSteps } from '../widgets/use-steps.js';
+import { useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import ClusterPicture from './ClusterPicture.vue';
 import './player.css';
 import './tour.css';
-import type { Scene } from './scene.js';
-import { runScript, type Script } from './script.js';
+import type { Scene } from './scene.ts';
+import { runScript, type Script } from './script.ts';
 
 const props = defineProps<{ scene: Scene<V>; script: Script }>();
 

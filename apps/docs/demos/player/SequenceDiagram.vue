@@ -5,7 +5,7 @@
  */
 import { type Diagram, SEQUENCE_CSS, sequenceShape } from '@dsys/drawing';
 import { computed, nextTick, onBeforeUnmount, onMounted, ref, watch } from 'vue';
-import Drawing from '../kit/Drawing.js';
+import Drawing from '../kit/Drawing.ts';
 
 const props = defineProps<{
   nodes: readonly string[];

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The chapters of a tour. Each button goes to the start of its chapter. */
-import type { Chapter } from './tour.js';
+import type { Chapter } from './tour.ts';
 
 defineProps<{ chapters: readonly Chapter[]; current: number | null }>();
 const emit = defineEmits<{ go: [chapter: number] }>();

@@ -9,7 +9,7 @@
  */
 import type { ProtocolTypes } from '@dsys/core';
 import { named, parseAction, type SimAction, type World } from '@dsys/sim';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 
 /** A directed link. */
 export interface Link {

@@ -1,6 +1,6 @@
 /** Automatic events: disk and state machine operations complete, and messages arrive in send order. */
 import type { ProtocolTypes } from '@dsys/core';
-import type { Stage } from './scene.js';
+import type { Stage } from './scene.ts';
 
 /** The name of the next disk or state machine operation to complete, or null if none is pending. */
 export const nextLocalWork = <V extends ProtocolTypes>({ world }: Stage<V>): string | null =>

@@ -1,11 +1,11 @@
 /** Captions: one idea per event, short enough to read while the run plays. `narration.ts` has the full narration. */
 import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant } from '@dsys/sim';
-import { counted } from '../kit/format.js';
-import type { Act } from './acts.js';
-import { historySince } from './clients.js';
-import { what } from './narration.js';
-import type { Scene, Stage } from './scene.js';
+import { counted } from '../kit/format.ts';
+import type { Act } from './acts.ts';
+import { historySince } from './clients.ts';
+import { what } from './narration.ts';
+import type { Scene, Stage } from './scene.ts';
 
 const MAX_CAPTION_WORDS = 15;
 

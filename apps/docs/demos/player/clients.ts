@@ -1,7 +1,7 @@
 /** A scene's client requests, and descriptions of the responses. */
 import type { ProtocolTypes } from '@dsys/core';
 import type { HistoryEvent } from '@dsys/sim';
-import type { Stage } from './scene.js';
+import type { Stage } from './scene.ts';
 
 /** The requests and answers from one stage to a later one. */
 export const historySince = <V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): HistoryEvent[] =>

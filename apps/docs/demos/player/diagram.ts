@@ -4,9 +4,9 @@
  */
 import type { ProtocolTypes } from '@dsys/core';
 import type { Arrow, Diagram, Down, Row } from '@dsys/drawing';
-import { type Act, readAct } from './acts.js';
-import { labelOf } from './narration.js';
-import type { Scene, Stage } from './scene.js';
+import { type Act, readAct } from './acts.ts';
+import { labelOf } from './narration.ts';
+import type { Scene, Stage } from './scene.ts';
 
 /** The label next to an event's dot. */
 const MARKS: Partial<Record<Act['type'], string>> = {

@@ -1,11 +1,11 @@
 /** The last event, in one sentence. */
 import type { ProtocolTypes } from '@dsys/core';
 import { describeInvariant, type Frame } from '@dsys/sim';
-import { plural } from '../kit/format.js';
-import { type Act, cutSentence, listed } from './acts.js';
-import { askTitle } from './ask.js';
-import { restartedAs } from './restarts.js';
-import type { Scene, Stage } from './scene.js';
+import { plural } from '../kit/format.ts';
+import { type Act, cutSentence, listed } from './acts.ts';
+import { askTitle } from './ask.ts';
+import { restartedAs } from './restarts.ts';
+import type { Scene, Stage } from './scene.ts';
 
 /** The narration of one step. An invariant violation takes precedence. */
 export function sentence<V extends ProtocolTypes>(

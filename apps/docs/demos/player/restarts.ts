@@ -1,7 +1,7 @@
 /** Restart options for a node that is down. */
 import type { ProtocolTypes } from '@dsys/core';
 import { named, type SimAction } from '@dsys/sim';
-import type { Scene, Stage } from './scene.js';
+import type { Scene, Stage } from './scene.ts';
 
 /** One restart option. */
 export interface Restart {

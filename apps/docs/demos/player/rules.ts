@@ -1,11 +1,11 @@
 /** The playback rules of a scene. */
 import type { ProtocolTypes } from '@dsys/core';
-import type { Rules } from '../kit/use-play.js';
-import { readAct } from './acts.js';
-import { nextAutomaticEvent } from './automatic-events.js';
-import { captionOf } from './captions.js';
-import { choices, type Scene, type Stage, shownNodes } from './scene.js';
-import { firstToFire } from './timers.js';
+import type { Rules } from '../kit/use-play.ts';
+import { readAct } from './acts.ts';
+import { nextAutomaticEvent } from './automatic-events.ts';
+import { captionOf } from './captions.ts';
+import { choices, type Scene, type Stage, shownNodes } from './scene.ts';
+import { firstToFire } from './timers.ts';
 
 /** Stops at the scene's stop condition (by default, a new leader), at an invariant violation, or when idle. */
 export function rulesOf<V extends ProtocolTypes>(scene: Scene<V>): Rules<string, Stage<V>> {

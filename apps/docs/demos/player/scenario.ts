@@ -7,9 +7,9 @@
  *     on                                     the same, up to the event at which the scene stops Play
  */
 import type { ProtocolTypes } from '@dsys/core';
-import { nextAutomaticEvent } from './automatic-events.js';
-import { labelOf } from './narration.js';
-import type { Scene, Stage } from './scene.js';
+import { nextAutomaticEvent } from './automatic-events.ts';
+import { labelOf } from './narration.ts';
+import type { Scene, Stage } from './scene.ts';
 
 export interface Scenario {
   readonly variant: string;

@@ -4,15 +4,15 @@
  */
 import type { ProtocolTypes } from '@dsys/core';
 import { type Budget, named, parseAction, type SimAction, type SimNode, type System, World } from '@dsys/sim';
-import type { Demo, Goal } from '../kit/run.js';
-import { type Act, readAct, shortLabel, worldActions } from './acts.js';
-import type { Ask } from './ask.js';
-import type { Brief } from './captions.js';
-import { sentence } from './narration.js';
-import { type Restart, restartsOf } from './restarts.js';
-import { actsOf, type Scenario } from './scenario.js';
-import { type Timers, timersIn } from './timers.js';
-import type { Chapter } from './tour.js';
+import type { Demo, Goal } from '../kit/run.ts';
+import { type Act, readAct, shortLabel, worldActions } from './acts.ts';
+import type { Ask } from './ask.ts';
+import type { Brief } from './captions.ts';
+import { sentence } from './narration.ts';
+import { type Restart, restartsOf } from './restarts.ts';
+import { actsOf, type Scenario } from './scenario.ts';
+import { type Timers, timersIn } from './timers.ts';
+import type { Chapter } from './tour.ts';
 
 /** How a node looks. */
 export interface NodeLook {

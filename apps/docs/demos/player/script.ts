@@ -1,7 +1,7 @@
 /** A short scripted run of a scene, which a widget steps through. `tour.ts` describes the notation. */
 import type { ProtocolTypes } from '@dsys/core';
-import type { Scene, Stage } from './scene.js';
-import { movesOf, type TourMove, type TourStep } from './tour.js';
+import type { Scene, Stage } from './scene.ts';
+import { movesOf, type TourMove, type TourStep } from './tour.ts';
 
 /** The widget opens after the moves of the first step, so they set up the situation. */
 export type Script = readonly TourStep[];

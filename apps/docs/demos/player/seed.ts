@@ -1,7 +1,7 @@
 /** Chooses the next action with a seeded generator. */
 import { type ProtocolTypes, pick, seededRandom } from '@dsys/core';
 import type { SimAction } from '@dsys/sim';
-import type { Stage } from './scene.js';
+import type { Stage } from './scene.ts';
 
 /** How often faults occur. */
 export type FaultRate = 'none' | 'some' | 'many';

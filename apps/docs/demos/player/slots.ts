@@ -4,10 +4,10 @@
  */
 import type { ProtocolTypes } from '@dsys/core';
 import type { SimAction, SimNode } from '@dsys/sim';
-import { plural } from '../kit/format.js';
-import { askTitle } from './ask.js';
-import { restartedAs } from './restarts.js';
-import type { Scene, Stage } from './scene.js';
+import { plural } from '../kit/format.ts';
+import { askTitle } from './ask.ts';
+import { restartedAs } from './restarts.ts';
+import type { Scene, Stage } from './scene.ts';
 
 export interface Slot {
   /** The button's purpose, which stays the same whichever node leads. */

@@ -1,8 +1,8 @@
 /** The states of the cores in a scene, for its sentences and goals. */
 import type { ProtocolTypes } from '@dsys/core';
 import { named, type SimNode } from '@dsys/sim';
-import type { Act } from './acts.js';
-import type { Stage } from './scene.js';
+import type { Act } from './acts.ts';
+import type { Stage } from './scene.ts';
 
 type StateIn<V extends ProtocolTypes, S> = (node: SimNode<V>) => S;
 

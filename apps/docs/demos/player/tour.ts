@@ -8,11 +8,11 @@
  * The caption appears after the step's first move.
  */
 import type { ProtocolTypes } from '@dsys/core';
-import { readingMs } from '../kit/reading-time.js';
-import type { Move } from '../kit/use-play.js';
-import { nextLocalWork } from './automatic-events.js';
-import { actOf } from './scenario.js';
-import { demoOf, type Scene, type Stage } from './scene.js';
+import { readingMs } from '../kit/reading-time.ts';
+import type { Move } from '../kit/use-play.ts';
+import { nextLocalWork } from './automatic-events.ts';
+import { actOf } from './scenario.ts';
+import { demoOf, type Scene, type Stage } from './scene.ts';
 
 export type TourStep = readonly [caption: string, ...moves: (string | readonly string[])[]];
 

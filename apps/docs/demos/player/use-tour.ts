@@ -1,11 +1,11 @@
 /** Tracks whether a run follows its scene's tour, and guides Play along it. */
 import type { ProtocolTypes } from '@dsys/core';
 import { type ComputedRef, computed, ref, shallowRef, watch } from 'vue';
-import { type History, line, pathTo, START } from '../kit/history.js';
-import type { Guide } from '../kit/use-play.js';
-import type { RunInPage } from '../kit/use-run.js';
-import type { Scene, SceneOptions, Stage } from './scene.js';
-import { movesOf } from './tour.js';
+import { type History, line, pathTo, START } from '../kit/history.ts';
+import type { Guide } from '../kit/use-play.ts';
+import type { RunInPage } from '../kit/use-run.ts';
+import type { Scene, SceneOptions, Stage } from './scene.ts';
+import { movesOf } from './tour.ts';
 
 export interface Tour extends Guide<string> {
   /** Whether the run is on the tour and has not reached its end. */

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** One command or query, with a field for its arguments. */
-import type { Operation } from './model.js';
+import type { Operation } from './model.ts';
 
 defineProps<{ operation: Operation }>();
 defineEmits<{ call: [] }>();

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The cost of a call on each protocol, side by side. */
-import { COST_ROWS } from './costs.js';
-import { type Call, PROTOCOLS, type ProtocolName } from './model.js';
+import { COST_ROWS } from './costs.ts';
+import { type Call, PROTOCOLS, type ProtocolName } from './model.ts';
 
 /** `calls` has only calls that have returned. */
 defineProps<{ calls: Partial<Record<ProtocolName, readonly Call[]>>; current: ProtocolName }>();

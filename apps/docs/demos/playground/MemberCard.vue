@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A member's state, and the buttons for its faults. */
 import { computed } from 'vue';
-import type { Action, Member } from './model.js';
+import type { Action, Member } from './model.ts';
 
 const props = defineProps<{ member: Member; leaderTitle: string; canLie: boolean; disabled: boolean }>();
 defineEmits<{ act: [action: Action] }>();

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The client, the members, their links and the messages in flight. Positions are percentages, so that text keeps its size. */
 import { computed } from 'vue';
-import { number } from '../kit/format.js';
-import { CLIENT, linkOf, type Member, type Message, type View } from './model.js';
+import { number } from '../kit/format.ts';
+import { CLIENT, linkOf, type Member, type Message, type View } from './model.ts';
 
 type Point = readonly [x: number, y: number];
 const TRIANGLE: Record<string, Point> = { client: [10, 50], n1: [86, 15], n2: [48, 50], n3: [86, 85] };

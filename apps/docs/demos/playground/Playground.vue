@@ -2,18 +2,18 @@
 /** The playground. Each slot is a preset: a code block of `index.md`. No code runs until the reader starts the cluster. */
 import { computed, nextTick, onMounted, reactive, ref, shallowRef, useSlots, watch } from 'vue';
 import CodePanel from '../../runner/CodePanel.vue';
-import { DAMAGED_LINK, type SharedProgram } from '../../runner/link.js';
-import { load, save } from '../../runner/storage.js';
-import { useLink } from '../../runner/use-link.js';
-import { counted, number } from '../kit/format.js';
+import { DAMAGED_LINK, type SharedProgram } from '../../runner/link.ts';
+import { load, save } from '../../runner/storage.ts';
+import { useLink } from '../../runner/use-link.ts';
+import { counted, number } from '../kit/format.ts';
 import SpeedSelect from '../kit/SpeedSelect.vue';
 import CallForm from './CallForm.vue';
 import CostTable from './CostTable.vue';
 import MemberCard from './MemberCard.vue';
-import { type Call, LATENCY_MS, type Member, type Operation, PROTOCOLS, type ProtocolName } from './model.js';
+import { type Call, LATENCY_MS, type Member, type Operation, PROTOCOLS, type ProtocolName } from './model.ts';
 import NetworkPicture from './NetworkPicture.vue';
-import { narrate } from './narration.js';
-import { useCluster } from './use-cluster.js';
+import { narrate } from './narration.ts';
+import { useCluster } from './use-cluster.ts';
 import './playground.css';
 
 const MAX_SENTENCE_LENGTH = 400;

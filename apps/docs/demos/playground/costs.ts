@@ -1,6 +1,6 @@
 /** The rows of the cost table. Calls after a fault have their own row, so that no row compares them with normal calls. */
-import { number } from '../kit/format.js';
-import type { Call } from './model.js';
+import { number } from '../kit/format.ts';
+import type { Call } from './model.ts';
 
 /** Formats one cell, given a protocol's calls that have returned. */
 type Row = (calls: readonly Call[]) => string;

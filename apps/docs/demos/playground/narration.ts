@@ -1,5 +1,5 @@
-import { counted } from '../kit/format.js';
-import { linkOf, type Member, PROTOCOLS, type ProtocolName, type View } from './model.js';
+import { counted } from '../kit/format.ts';
+import { linkOf, type Member, PROTOCOLS, type ProtocolName, type View } from './model.ts';
 
 /** Describes the state of a running cluster, and suggests what to try next. */
 export function narrate(view: View, protocol: ProtocolName): string {

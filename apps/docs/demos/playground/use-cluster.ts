@@ -1,8 +1,8 @@
 /** Runs a cluster in the sandbox, and paces its steps so that the reader can follow the messages. */
 import { computed, onBeforeUnmount, ref, shallowRef, watch } from 'vue';
-import type { Failure } from '../../runner/messages.js';
-import { Sandbox } from '../../runner/sandbox.js';
-import type { Action, Message, ProtocolName, Request, View } from './model.js';
+import type { Failure } from '../../runner/messages.ts';
+import { Sandbox } from '../../runner/sandbox.ts';
+import type { Action, Message, ProtocolName, Request, View } from './model.ts';
 
 /** Real time for a step with messages, and for one with at most routine messages. */
 const STEP_MS = { busy: 600, quiet: 120 };

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import WorldPlayer from '../player/WorldPlayer.vue';
-import { pingScene } from './scene.js';
+import { pingScene } from './scene.ts';
 </script>
 
 <template>

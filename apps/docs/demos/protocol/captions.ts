@@ -1,9 +1,9 @@
 /** Short captions for the ping counter. */
 import type { PingState, PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
 import { stateOf } from '@dsys/examples/advanced/ping-counter/system.js';
-import type { Act } from '../player/acts.js';
-import type { Brief } from '../player/captions.js';
-import { type Step, stepsBy } from '../player/states.js';
+import type { Act } from '../player/acts.ts';
+import type { Brief } from '../player/captions.ts';
+import { type Step, stepsBy } from '../player/states.ts';
 
 type PingStep = Step<PingWords, Readonly<PingState>>;
 

@@ -2,9 +2,9 @@
 
 import type { PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
 import { stateOf } from '@dsys/examples/advanced/ping-counter/system.js';
-import type { Scene, Stage } from '../player/scene.js';
-import { brief } from './captions.js';
-import { forgetfulPings, hastyPings, pings } from './system.js';
+import type { Scene, Stage } from '../player/scene.ts';
+import { brief } from './captions.ts';
+import { forgetfulPings, hastyPings, pings } from './system.ts';
 
 type Types = PingWords;
 

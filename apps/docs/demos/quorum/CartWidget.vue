@@ -1,13 +1,13 @@
 <script setup lang="ts">
 /** One topic of the quorum demo, step by step. */
 import StepButtons from '../widgets/StepButtons.vue';
-import { stepsOf, useSteps } from '../widgets/use-steps.js';
+import { stepsOf, useSteps } from '../widgets/use-steps.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { quorumDemo, SCRIPTS } from './demo.js';
-import { INTROS } from './narration.js';
+import { quorumDemo, SCRIPTS } from './demo.ts';
+import { INTROS } from './narration.ts';
 import Picture from './Picture.vue';
 import './quorum.css';
-import { start, type Topic } from './state.js';
+import { start, type Topic } from './state.ts';
 
 const props = defineProps<{ topic: Topic }>();
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A write quorum and a read quorum, chosen to share as few replicas as possible. */
 import { computed, ref } from 'vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 

@@ -2,10 +2,10 @@
 /** The nodes with their values and hints, and the messages in flight. */
 import { computed } from 'vue';
 import Network from '../replicas/Network.vue';
-import { useRounds } from '../replicas/use-rounds.js';
+import { useRounds } from '../replicas/use-rounds.ts';
 import Carts from './Carts.vue';
-import { COORDINATOR, FALLBACK } from './cluster.js';
-import { type Action, CRASHABLE, isStale, type State } from './state.js';
+import { COORDINATOR, FALLBACK } from './cluster.ts';
+import { type Action, CRASHABLE, isStale, type State } from './state.ts';
 
 const props = defineProps<{ state: State; speed: number }>();
 const emit = defineEmits<{ act: [action: Action] }>();

@@ -8,8 +8,8 @@ import {
   quorum,
 } from '@dsys/quorum';
 import { named, type System, World } from '@dsys/sim';
-import { recordIn, valuesIn } from '../replicas/records.js';
-import { DELAY_MS, type Round, roundsOf, type Sent } from '../replicas/rounds.js';
+import { recordIn, valuesIn } from '../replicas/records.ts';
+import { DELAY_MS, type Round, roundsOf, type Sent } from '../replicas/rounds.ts';
 
 /** A key whose preference list is n1, n2 and n3. */
 export const KEY = 'cart/4';

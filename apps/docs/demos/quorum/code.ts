@@ -1,6 +1,6 @@
 /** A program that performs the same requests on an in-memory cluster. */
-import { COORDINATOR, KEY, NODE_OPTIONS, NODES } from './cluster.js';
-import { CLIENTS, ITEMS, type State } from './state.js';
+import { COORDINATOR, KEY, NODE_OPTIONS, NODES } from './cluster.ts';
+import { CLIENTS, ITEMS, type State } from './state.ts';
 
 export function codeFor({ topic, actions }: State): string {
   const items = [...ITEMS];

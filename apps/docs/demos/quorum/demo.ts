@@ -1,10 +1,10 @@
 /** The quorum store demo definition: the script of each topic, and the goals. */
-import { digestOf } from '../kit/digest.js';
-import type { Demo, Goal } from '../kit/run.js';
-import type { Rules } from '../kit/use-play.js';
-import { EVENT_MS } from '../replicas/use-rounds.js';
-import { COORDINATOR, HANDOFF, REPAIR } from './cluster.js';
-import { INTROS, narrate } from './narration.js';
+import { digestOf } from '../kit/digest.ts';
+import type { Demo, Goal } from '../kit/run.ts';
+import type { Rules } from '../kit/use-play.ts';
+import { EVENT_MS } from '../replicas/use-rounds.ts';
+import { COORDINATOR, HANDOFF, REPAIR } from './cluster.ts';
+import { INTROS, narrate } from './narration.ts';
 import {
   type Action,
   type Client,
@@ -17,7 +17,7 @@ import {
   start,
   step,
   type Topic,
-} from './state.js';
+} from './state.ts';
 
 const add = (client: Client): Action => ({ type: 'add', client });
 const read = (client: Client): Action => ({ type: 'read', client });

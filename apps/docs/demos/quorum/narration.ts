@@ -1,6 +1,6 @@
 /** One short caption per event, derived from the nodes' records and messages. */
-import { COORDINATOR, FALLBACK, HANDOFF, REPAIR, REPLICAS } from './cluster.js';
-import { type Action, type Client, isStale, nextItem, receiversOf, type State, type Topic } from './state.js';
+import { COORDINATOR, FALLBACK, HANDOFF, REPAIR, REPLICAS } from './cluster.ts';
+import { type Action, type Client, isStale, nextItem, receiversOf, type State, type Topic } from './state.ts';
 
 export const INTROS: Readonly<Record<Topic, string>> = {
   siblings: 'Ada and Bob share one cart. What if both write?',

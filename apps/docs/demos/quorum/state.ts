@@ -1,7 +1,7 @@
 /** The demo's state and actions: two clients share one shopping cart. */
 import type { Dot } from '@dsys/quorum';
-import { fieldsOf, oneOf, unknownStep } from '../kit/read.js';
-import { type Cluster, COORDINATOR, type Nodes, REPLICAS, send, setUp, startCluster, textOf } from './cluster.js';
+import { fieldsOf, oneOf, unknownStep } from '../kit/read.ts';
+import { type Cluster, COORDINATOR, type Nodes, REPLICAS, send, setUp, startCluster, textOf } from './cluster.ts';
 
 export const TOPICS = { siblings: 'Siblings', repair: 'Read repair', handoff: 'Hinted handoff' } as const;
 export type Topic = keyof typeof TOPICS;

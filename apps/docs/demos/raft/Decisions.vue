@@ -2,10 +2,10 @@
 /** The voters and which of them have agreed. A joint configuration adds a row for the outgoing voters. */
 import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
-import { plural } from '../kit/format.js';
-import { listed } from '../player/acts.js';
-import { colourOf, type Stage } from '../player/scene.js';
-import { decisionsOf } from './pending-decisions.js';
+import { plural } from '../kit/format.ts';
+import { listed } from '../player/acts.ts';
+import { colourOf, type Stage } from '../player/scene.ts';
+import { decisionsOf } from './pending-decisions.ts';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const decisions = computed(() => decisionsOf(props.stage));

@@ -3,8 +3,8 @@
 import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
 import NodeTable from '../player/NodeTable.vue';
-import { colourOf, type LogCell, type Stage } from '../player/scene.js';
-import { logTable } from './logs.js';
+import { colourOf, type LogCell, type Stage } from '../player/scene.ts';
+import { logTable } from './logs.ts';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const table = computed(() => logTable(props.stage));

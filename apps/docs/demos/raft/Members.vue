@@ -3,9 +3,9 @@
 import type { RaftTypes } from '@dsys/raft';
 import { computed, ref, watch } from 'vue';
 import CollapsibleSection from '../kit/CollapsibleSection.vue';
-import type { Stage } from '../player/scene.js';
-import { configurationText, offersOf, type Target, targetOf } from './members.js';
-import { leaderOf } from './pending-decisions.js';
+import type { Stage } from '../player/scene.ts';
+import { configurationText, offersOf, type Target, targetOf } from './members.ts';
+import { leaderOf } from './pending-decisions.ts';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const emit = defineEmits<{ act: [id: string] }>();

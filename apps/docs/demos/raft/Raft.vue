@@ -4,10 +4,10 @@ import WorldPlayer from '../player/WorldPlayer.vue';
 import Decisions from './Decisions.vue';
 import LogTable from './LogTable.vue';
 import Members from './Members.vue';
-import { STATEMENTS } from './properties.js';
+import { STATEMENTS } from './properties.ts';
 import Releases from './Releases.vue';
 import './raft.css';
-import { raftScene } from './scene.js';
+import { raftScene } from './scene.ts';
 </script>
 
 <template>

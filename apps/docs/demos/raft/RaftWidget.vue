@@ -5,8 +5,8 @@ import ScriptPlayer from '../player/ScriptPlayer.vue';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import LogTable from './LogTable.vue';
 import './raft.css';
-import { raftScene } from './scene.js';
-import { TOPICS } from './scripts.js';
+import { raftScene } from './scene.ts';
+import { TOPICS } from './scripts.ts';
 
 const props = defineProps<{ topic: string }>();
 

@@ -2,8 +2,8 @@
 /** Each node's release, and the format version in use. */
 import type { RaftTypes } from '@dsys/raft';
 import { computed } from 'vue';
-import { colourOf, type Stage } from '../player/scene.js';
-import { releasesOf } from './releases.js';
+import { colourOf, type Stage } from '../player/scene.ts';
+import { releasesOf } from './releases.ts';
 
 const props = defineProps<{ stage: Stage<RaftTypes> }>();
 const releases = computed(() => releasesOf(props.stage));

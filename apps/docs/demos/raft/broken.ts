@@ -1,7 +1,7 @@
 /** Three incorrect Raft variants, each a wrapper that injects one bug into the real core. */
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import { RaftCore, type RaftState, type RaftTypes } from '@dsys/raft';
-import { hasQuorum, matchedBy } from './quorum.js';
+import { hasQuorum, matchedBy } from './quorum.ts';
 
 type Step = (inner: RaftCore, input: Input<RaftTypes>, now: number) => Output<RaftTypes>[];
 

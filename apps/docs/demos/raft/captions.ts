@@ -1,11 +1,11 @@
 /** Short captions and message labels for Raft. */
 import type { RaftMessage, RaftState, RaftTypes } from '@dsys/raft';
-import type { Act } from '../player/acts.js';
-import type { Brief } from '../player/captions.js';
-import type { Stage } from '../player/scene.js';
-import { type Step, stepsBy } from '../player/states.js';
-import { stateOf } from './broken.js';
-import { firstTruncated, labelOfMessage } from './narration.js';
+import type { Act } from '../player/acts.ts';
+import type { Brief } from '../player/captions.ts';
+import type { Stage } from '../player/scene.ts';
+import { type Step, stepsBy } from '../player/states.ts';
+import { stateOf } from './broken.ts';
+import { firstTruncated, labelOfMessage } from './narration.ts';
 
 export const brief: Brief<RaftTypes> = {
   headline: (before, after, act) =>

@@ -1,9 +1,9 @@
 import type { RaftState, RaftTypes } from '@dsys/raft';
-import type { Stage } from '../player/scene.js';
-import { statesBy } from '../player/states.js';
-import { stateOf } from './broken.js';
-import { nonVoterRole } from './members.js';
-import { hasQuorum } from './quorum.js';
+import type { Stage } from '../player/scene.ts';
+import { statesBy } from '../player/states.ts';
+import { stateOf } from './broken.ts';
+import { nonVoterRole } from './members.ts';
+import { hasQuorum } from './quorum.ts';
 
 /** Whether no leader reaches a quorum but another voter does, so that the timers will lead to an election. */
 export function isElectionDue(stage: Stage<RaftTypes>): boolean {

@@ -2,8 +2,8 @@
 
 import type { RaftTypes } from '@dsys/raft';
 import type { Monitor } from '@dsys/sim';
-import { stateOf } from './broken.js';
-import { hasQuorum } from './quorum.js';
+import { stateOf } from './broken.ts';
+import { hasQuorum } from './quorum.ts';
 
 export const OVERWRITTEN = 'an entry on a majority’s disks is overwritten';
 

@@ -1,11 +1,11 @@
 /** The goals of Raft. */
 import type { RaftTypes } from '@dsys/raft';
-import { cutLinks } from '../player/acts.js';
-import type { SceneGoal, Stage } from '../player/scene.js';
-import { OVERWRITTEN } from './figure8.js';
-import { isInitialMember } from './members.js';
-import { firstTruncated, statesOf } from './narration.js';
-import { hasQuorum } from './quorum.js';
+import { cutLinks } from '../player/acts.ts';
+import type { SceneGoal, Stage } from '../player/scene.ts';
+import { OVERWRITTEN } from './figure8.ts';
+import { isInitialMember } from './members.ts';
+import { firstTruncated, statesOf } from './narration.ts';
+import { hasQuorum } from './quorum.ts';
 import {
   applied,
   election,
@@ -17,8 +17,8 @@ import {
   split,
   upgraded,
   votedTwice,
-} from './scenarios.js';
-import { wordsOf } from './word-list.js';
+} from './scenarios.ts';
+import { wordsOf } from './word-list.ts';
 
 const leads = (stage: Stage<RaftTypes>): boolean => [...statesOf(stage).values()].some(({ role }) => role === 'leader');
 

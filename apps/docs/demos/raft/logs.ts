@@ -1,9 +1,9 @@
 /** The logs of all nodes, aligned by index. */
 import type { RaftTypes } from '@dsys/raft';
-import { type LogCell, type Stage, shownNodes } from '../player/scene.js';
-import { recovered } from '../player/states.js';
-import { stateOf } from './broken.js';
-import { raftScene } from './scene.js';
+import { type LogCell, type Stage, shownNodes } from '../player/scene.ts';
+import { recovered } from '../player/states.ts';
+import { stateOf } from './broken.ts';
+import { raftScene } from './scene.ts';
 
 export interface LogRow {
   readonly id: string;

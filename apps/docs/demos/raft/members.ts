@@ -1,10 +1,10 @@
 /** The displayed members. Spare nodes are hidden until a membership change adds them. */
 import type { Configuration, RaftState, RaftTypes } from '@dsys/raft';
 import type { System } from '@dsys/sim';
-import { plural } from '../kit/format.js';
-import { listed } from '../player/acts.js';
-import type { Stage } from '../player/scene.js';
-import type { Op } from './system.js';
+import { plural } from '../kit/format.ts';
+import { listed } from '../player/acts.ts';
+import type { Stage } from '../player/scene.ts';
+import type { Op } from './system.ts';
 
 /** By ids. */
 export interface Target {

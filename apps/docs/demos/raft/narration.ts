@@ -1,10 +1,10 @@
 /** Raft in a few words: its messages, and what changed in a step. */
 import type { RaftMessage, RaftState, RaftTypes, Role, Version } from '@dsys/raft';
-import type { Act } from '../player/acts.js';
-import { clientResponses } from '../player/clients.js';
-import type { Stage } from '../player/scene.js';
-import { stateOf } from './broken.js';
-import { configurationText, isKnown } from './members.js';
+import type { Act } from '../player/acts.ts';
+import { clientResponses } from '../player/clients.ts';
+import type { Stage } from '../player/scene.ts';
+import { stateOf } from './broken.ts';
+import { configurationText, isKnown } from './members.ts';
 
 /** The roles of nodes, as they are written. */
 export const ROLES: Readonly<Record<Role, string>> = {

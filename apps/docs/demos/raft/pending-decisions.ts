@@ -4,9 +4,9 @@
  *     n1 leads term 2. On disk, entry 5:      n1 ✓  n2 ✓  n3 ·        2 of 3: enough
  */
 import type { RaftState, RaftTypes } from '@dsys/raft';
-import type { Stage } from '../player/scene.js';
-import { statesOf } from './narration.js';
-import { type Half, halvesOf, matchedBy } from './quorum.js';
+import type { Stage } from '../player/scene.ts';
+import { statesOf } from './narration.ts';
+import { type Half, halvesOf, matchedBy } from './quorum.ts';
 
 /** One thing that is being decided, as the node sees it that asks for it. */
 export interface Decision {

@@ -8,7 +8,7 @@
  */
 import type { LogEntry, RaftState, RaftTypes } from '@dsys/raft';
 import type { Monitor, Report } from '@dsys/sim';
-import { stateOf } from './broken.js';
+import { stateOf } from './broken.ts';
 
 /** An entry as far as it matters here. */
 type Term = number;

@@ -5,9 +5,9 @@
 import type { RaftState, RaftTypes } from '@dsys/raft';
 import { mockUpgrade, needsNewer } from '@dsys/raft/upgrade-testing';
 import type { NodeStart } from '@dsys/sim';
-import type { Restart } from '../player/restarts.js';
-import type { Stage } from '../player/scene.js';
-import { statesOf } from './narration.js';
+import type { Restart } from '../player/restarts.ts';
+import type { Stage } from '../player/scene.ts';
+import { statesOf } from './narration.ts';
 
 export const RELEASES = /* @__PURE__ */ mockUpgrade({ cluster: 'demo' });
 

@@ -1,5 +1,5 @@
 /** Runs worth knowing: the solutions of the goals, and what breaks the variants that are wrong. Pages show them, tests play them. */
-import type { Scenario } from '../player/scenario.js';
+import type { Scenario } from '../player/scenario.ts';
 
 /** `from` is elected for this term by the vote of `by`. */
 export const elect = (from: string, by: string, term: number): readonly string[] => [

@@ -1,15 +1,15 @@
 /** Raft in the player. */
 import type { RaftTypes } from '@dsys/raft';
-import { nextLetter } from '../player/clients.js';
-import type { NodeLook, Scene, Variant } from '../player/scene.js';
-import { stateOf } from './broken.js';
-import { brief } from './captions.js';
-import { isElectionDue } from './election.js';
-import { goals } from './goals.js';
-import { configurationList, isKnown, memberRequest, nonVoterRole } from './members.js';
-import { changesOf, labelOfMessage, ROLES } from './narration.js';
-import { restartsOf } from './releases.js';
-import type { Op } from './system.js';
+import { nextLetter } from '../player/clients.ts';
+import type { NodeLook, Scene, Variant } from '../player/scene.ts';
+import { stateOf } from './broken.ts';
+import { brief } from './captions.ts';
+import { isElectionDue } from './election.ts';
+import { goals } from './goals.ts';
+import { configurationList, isKnown, memberRequest, nonVoterRole } from './members.ts';
+import { changesOf, labelOfMessage, ROLES } from './narration.ts';
+import { restartsOf } from './releases.ts';
+import type { Op } from './system.ts';
 import {
   fiveNodes,
   oldTermsCounted,
@@ -18,9 +18,9 @@ import {
   twoReleases,
   voteForgotten,
   withPreVote,
-} from './system.js';
-import { tour } from './tour.js';
-import { wordsOf } from './word-list.js';
+} from './system.ts';
+import { tour } from './tour.ts';
+import { wordsOf } from './word-list.ts';
 
 /** Before the demo starts, each node has persisted its first entry, the cluster configuration. */
 const opened = (variant: Omit<Variant<RaftTypes>, 'opening'>): Variant<RaftTypes> => ({

@@ -1,7 +1,7 @@
 /** The runs of the Raft widgets, by topic and case. `test/widgets.test.ts` checks the captions against the nodes. */
-import { linksBetween, severing } from '../player/acts.js';
-import type { Script } from '../player/script.js';
-import { ask } from './scenarios.js';
+import { linksBetween, severing } from '../player/acts.ts';
+import type { Script } from '../player/script.ts';
+import { ask } from './scenarios.ts';
 
 /** A timeout and all messages that follow from it: an election on a follower, or a heartbeat on the leader. */
 const timeout = (id: string): string[] => [`timeout ${id}`, 'rounds'];

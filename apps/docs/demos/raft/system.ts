@@ -5,13 +5,13 @@
 import type { Protocol } from '@dsys/core';
 import { type Member, type RaftOptions, type RaftTypes, raft } from '@dsys/raft';
 import type { System } from '@dsys/sim';
-import { listed } from '../player/acts.js';
-import { countsOldTerms, forgetsItsVote, sendsEarly } from './broken.js';
-import { figure8 } from './figure8.js';
-import { SPARES } from './members.js';
-import { properties } from './properties.js';
-import { maxVersionOf, RELEASES, softwareOf } from './releases.js';
-import { wordList, wordsOf } from './word-list.js';
+import { listed } from '../player/acts.ts';
+import { countsOldTerms, forgetsItsVote, sendsEarly } from './broken.ts';
+import { figure8 } from './figure8.ts';
+import { SPARES } from './members.ts';
+import { properties } from './properties.ts';
+import { maxVersionOf, RELEASES, softwareOf } from './releases.ts';
+import { wordList, wordsOf } from './word-list.ts';
 
 /** A client's request to a node. A snapshot is not answered. */
 export type Op =

@@ -1,7 +1,7 @@
 /** The guided first minute of Raft. `test/tour.test.ts` checks the captions' claims against the nodes' states. */
-import { linksBetween, severing } from '../player/acts.js';
-import type { Chapter } from '../player/tour.js';
-import { ask } from './scenarios.js';
+import { linksBetween, severing } from '../player/acts.ts';
+import type { Chapter } from '../player/tour.ts';
+import { ask } from './scenarios.ts';
 
 export const tour: readonly Chapter[] = [
   {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The messages of the last event as text, one line per round. It also replaces the animation for reduced motion. */
 import './replicas.css';
-import type { Round } from './rounds.js';
+import type { Round } from './rounds.ts';
 
 defineProps<{ rounds: readonly Round<unknown>[] }>();
 </script>

@@ -2,7 +2,7 @@
 /** Draws the links between nodes and the messages in flight. The slot positions the nodes. */
 import { computed, ref, watch } from 'vue';
 import './replicas.css';
-import type { Flight } from './rounds.js';
+import type { Flight } from './rounds.ts';
 
 const props = defineProps<{
   /** Centres of the nodes, in percent of the picture's width and height. */

@@ -1,7 +1,7 @@
 /** Playback for demos that animate an event after it happens. Play performs the first event without waiting for a beat. */
-import { followers } from '../kit/history.js';
-import { type Play, type Rules, usePlay } from '../kit/use-play.js';
-import type { RunInPage } from '../kit/use-run.js';
+import { followers } from '../kit/history.ts';
+import { type Play, type Rules, usePlay } from '../kit/use-play.ts';
+import type { RunInPage } from '../kit/use-run.ts';
 
 export function useEagerPlay<O, A, S>(run: RunInPage<O, A, S>, rules: Rules<A, S>): Play<A> {
   const play = usePlay(run, rules);

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 /** The shards demo: choose when the caller stops, and play the transfer or step through it. */
 import { ref, watch, watchEffect } from 'vue';
-import { readingMs } from '../kit/reading-time.js';
+import { readingMs } from '../kit/reading-time.ts';
 import SpeedSelect from '../kit/SpeedSelect.vue';
-import { STORIES, TICK_MS } from './story.js';
+import { STORIES, TICK_MS } from './story.ts';
 import TransferPicture from './TransferPicture.vue';
-import { useTransfer } from './use-transfer.js';
+import { useTransfer } from './use-transfer.ts';
 
 const { stop, step, lastStep, tick, frames, frame, caption } = useTransfer();
 const isPlaying = ref(false);

@@ -2,7 +2,7 @@
 /** One frame of the transfer: a sequence diagram, the state of both shards, and the deadline. */
 import { computed } from 'vue';
 import './shards.css';
-import { type Frame, type Row, rowsOf, TIMEOUT_MS } from './story.js';
+import { type Frame, type Row, rowsOf, TIMEOUT_MS } from './story.ts';
 
 const props = defineProps<{ frame: Frame }>();
 

@@ -4,7 +4,7 @@ import RadioGroup from '../widgets/RadioGroup.vue';
 import StepButtons from '../widgets/StepButtons.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 import TransferPicture from './TransferPicture.vue';
-import { useTransfer } from './use-transfer.js';
+import { useTransfer } from './use-transfer.ts';
 
 const { stop, step, lastStep, frame, caption } = useTransfer();
 </script>

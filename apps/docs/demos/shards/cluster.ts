@@ -2,7 +2,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import type { Service } from '@dsys/core/service';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
-import { AMOUNT, FIRST_FRAME, type Observation, TICK_MS, TIMEOUT_MS } from './story.js';
+import { AMOUNT, FIRST_FRAME, type Observation, TICK_MS, TIMEOUT_MS } from './story.ts';
 
 const bank = defineSharded({
   initial: () => ({ balance: 0 }),

@@ -1,6 +1,6 @@
 /** Runs a transfer to its end at once, and records a frame for every step and every tick between the steps. */
-import { startTransfer } from './cluster.js';
-import { type Frame, type Observation, STORIES, type Step, type Stop, TIMEOUT_MS } from './story.js';
+import { startTransfer } from './cluster.ts';
+import { type Frame, type Observation, STORIES, type Step, type Stop, TIMEOUT_MS } from './story.ts';
 
 /** The steps that begin with a request from the caller. A stopped caller is one that never proceeds again. */
 const REQUESTS: readonly Step[] = ['locked', 'committed', 'finished'];

@@ -1,6 +1,6 @@
 /** The position in a recorded transfer. `@dsys/raft` is large, so the first step loads it. */
 import { computed, ref, shallowReactive, watch } from 'vue';
-import { captionOf, FIRST_FRAME, type Frame, STORIES, type Stop } from './story.js';
+import { captionOf, FIRST_FRAME, type Frame, STORIES, type Stop } from './story.ts';
 
 export function useTransfer() {
   const stop = ref<Stop>('after commit');
@@ -16,7 +16,7 @@ export function useTransfer() {
     if (recordings.has(chosen)) return;
     recordings.set(chosen, []);
     try {
-      const { recordTransfer } = await import('./recording.js');
+      const { recordTransfer } = await import('./recording.ts');
       recordings.set(chosen, await recordTransfer(chosen));
     } catch (error) {
       failure.value = `The shards could not be started (${String(error)}). Reload the page to try again.`;

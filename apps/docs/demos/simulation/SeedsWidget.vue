@@ -1,10 +1,10 @@
 <script setup lang="ts">
 /** Seeded simulations of two-phase commit, with and without a durability bug. Each press runs one seed. */
 import { reactive, ref, watch } from 'vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import RadioGroup from '../widgets/RadioGroup.vue';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
-import { runSeed } from './run-seed.js';
+import { runSeed } from './run-seed.ts';
 
 const SEEDS = 12;
 const INTRO = 'Each seed gives different delays and crashes. Run a seed twice, and compare its trace hashes.';

@@ -3,9 +3,9 @@
 import { computed, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
-import { useRun } from '../kit/use-run.js';
-import { codeOf } from './code.js';
-import { deliveryDemo, outcomeOf, QUEUE_FRAMES } from './delivery.js';
+import { useRun } from '../kit/use-run.ts';
+import { codeOf } from './code.ts';
+import { deliveryDemo, outcomeOf, QUEUE_FRAMES } from './delivery.ts';
 import './delivery.css';
 
 const MAX_ROWS = 7;

@@ -1,4 +1,4 @@
-import { QUEUE_FRAMES, type State } from './delivery.js';
+import { QUEUE_FRAMES, type State } from './delivery.ts';
 
 const CALLS = {
   deliver: 'network.deliver({ limit: 1 });',

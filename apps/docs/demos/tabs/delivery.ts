@@ -1,9 +1,9 @@
 /** At-most-once delivery between two nodes. Each state is the result of replaying the actions on a `memoryNetwork`. */
 import { memoryNetwork, type SendResult } from '@dsys/transport';
-import { digestOf } from '../kit/digest.js';
-import { plural } from '../kit/format.js';
-import { oneOf } from '../kit/read.js';
-import type { Demo } from '../kit/run.js';
+import { digestOf } from '../kit/digest.ts';
+import { plural } from '../kit/format.ts';
+import { oneOf } from '../kit/read.ts';
+import type { Demo } from '../kit/run.ts';
 
 export const QUEUE_FRAMES = 4;
 /** A frame's number must fit its one byte, and its box in the picture. */

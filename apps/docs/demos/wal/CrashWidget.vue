@@ -2,7 +2,7 @@
 /** Appends, flushes and power failures on the in-memory disk of `@dsys/wal`. */
 import { MemoryDisk } from '@dsys/wal';
 import { computed, ref } from 'vue';
-import { counted } from '../kit/format.js';
+import { counted } from '../kit/format.ts';
 import WidgetFrame from '../widgets/WidgetFrame.vue';
 
 const SHOWN_RECORDS = 6;

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** All packages that the questions lead to, for a reader who would rather see them at once. */
 import { withBase } from 'vitepress';
-import { ANSWERS } from './choose.js';
+import { ANSWERS } from './choose.ts';
 </script>
 
 <template>

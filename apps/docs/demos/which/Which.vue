@@ -2,8 +2,8 @@
 /** The questions one after the other, then the package with its settings and the experiment that supports them. */
 import { withBase } from 'vitepress';
 import { computed, onMounted, ref } from 'vue';
-import { load, save } from '../../runner/storage.js';
-import { ANSWERS, type Picks, pathOf, QUESTIONS } from './choose.js';
+import { load, save } from '../../runner/storage.ts';
+import { ANSWERS, type Picks, pathOf, QUESTIONS } from './choose.ts';
 
 const picks = ref<Picks>({});
 const path = computed(() => pathOf(picks.value));

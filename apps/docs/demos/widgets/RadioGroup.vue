@@ -1,7 +1,7 @@
 <script setup lang="ts" generic="T extends string | number">
 /** A choice among a few values, on one line with its label. */
 import { useId } from 'vue';
-import { number } from '../kit/format.js';
+import { number } from '../kit/format.ts';
 
 defineProps<{ label: string; values: readonly T[] }>();
 const chosen = defineModel<T>({ required: true });

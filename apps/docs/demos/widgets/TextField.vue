@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** A labelled text input. A wide one takes a whole row. It cuts a longer text than `maxLength`, and says so. */
 import { ref } from 'vue';
-import { number } from '../kit/format.js';
+import { number } from '../kit/format.ts';
 
 const props = defineProps<{ label: string; maxLength: number; wide?: boolean; numeric?: boolean }>();
 defineEmits<{ enter: [] }>();

@@ -2,7 +2,7 @@
 /** A widget in a guide, with the slot as its caption. Its space is reserved, so loading it moves no text. */
 import { type Component, h, useId } from 'vue';
 import LazyDemo from '../kit/LazyDemo.vue';
-import { WIDGETS } from './registry.js';
+import { WIDGETS } from './registry.ts';
 import './widgets.css';
 
 const props = defineProps<{ name: string }>();

@@ -1,6 +1,6 @@
 /** The position in a list of steps, for `StepButtons.vue`. */
 import { type ComputedRef, computed, type Ref, ref, watch } from 'vue';
-import type { Demo } from '../kit/run.js';
+import type { Demo } from '../kit/run.ts';
 
 interface Steps<Step> {
   readonly steps: ComputedRef<readonly Step[]>;

@@ -1,8 +1,8 @@
 /** Runs the reader's TypeScript as a module, and finds their line in an error. */
 import { inspect } from 'node-inspect-extracted';
-import type { Failure } from '../messages.js';
-import { compile } from './compile.js';
-import { checkedRequire, listImportedNames } from './imports.js';
+import type { Failure } from '../messages.ts';
+import { compile } from './compile.ts';
+import { checkedRequire, listImportedNames } from './imports.ts';
 
 const FILE = 'your-code.ts';
 const STACK_FRAME = /your-code\.ts:(\d+)/;

@@ -1,8 +1,8 @@
 /** Runs the program of a code block, inside the sandbox. */
-import { MAX_OUTPUT, type Main, type Program, type ProgramEvent } from '../messages.js';
-import { captureConsole } from './console.js';
-import { evaluate, reportFailures } from './evaluate.js';
-import { trackTimers } from './timers.js';
+import { MAX_OUTPUT, type Main, type Program, type ProgramEvent } from '../messages.ts';
+import { captureConsole } from './console.ts';
+import { evaluate, reportFailures } from './evaluate.ts';
+import { trackTimers } from './timers.ts';
 
 export const main: Main<Program, ProgramEvent> = ({ send, load }) => {
   let isLastBlock = false;

@@ -1,5 +1,5 @@
 /** The script of the sandbox's worker. It links the bundles of `.vitepress/sandbox-bundles.ts`, and calls `main`. */
-import type { Main } from '../messages.js';
+import type { Main } from '../messages.ts';
 
 const entries = new Map<string, () => unknown>();
 

@@ -1,6 +1,6 @@
 /** Correct solutions to the Raft lab, and typical mistakes. Most are edits of the solutions that readers get. */
 import { readFileSync } from 'node:fs';
-import type { CheckRequest, Stage } from '../../course/lab/model.js';
+import type { CheckRequest, Stage } from '../../course/lab/model.ts';
 
 export interface Solution extends CheckRequest {
   readonly title: string;

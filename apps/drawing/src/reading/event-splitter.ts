@@ -3,7 +3,7 @@
  * then parsed separately, so that an error names the event's line and the document is never in memory as a whole.
  */
 import { HistoryError } from '@dsys/check';
-import { MAX_DEPTH } from './edn.js';
+import { MAX_DEPTH } from './edn.ts';
 
 /** Between events: a comment, an EDN tag such as `#jepsen.history.Op`, the discard marker, or any other character. */
 const OUTER_TOKEN = /;.*|#[a-z:][^\s,{[(]*|#_|[^\s,]/gi;

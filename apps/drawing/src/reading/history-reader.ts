@@ -1,7 +1,7 @@
 /** Reads a history in NDJSON, JSON or EDN, line by line. `dsys check` and the site's checker both use it. */
 import { parseEvent } from '@dsys/check';
-import { ednToJson, isEdn, type ParseEdn } from './edn.js';
-import { EventSplitter } from './event-splitter.js';
+import { ednToJson, isEdn, type ParseEdn } from './edn.ts';
+import { EventSplitter } from './event-splitter.ts';
 import {
   type FileEvent,
   isIndependent,
@@ -9,7 +9,7 @@ import {
   possibleOrders,
   withIndependentKeys,
   withoutNemesis,
-} from './jepsen.js';
+} from './jepsen.ts';
 
 /** Matches the first line of EDN, of a JSON array and of pretty-printed JSON, but no line of NDJSON. */
 const DOCUMENT_START = /^\s*(?:[[(;#]|\{\s*(?::|$))/;

@@ -5,7 +5,7 @@ import { clientCredentials, PbftClient } from '@dsys/pbft/clients';
 import { SigningKey } from '@dsys/pbft/keys';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { WebSocket } from 'ws';
-import type { Answer, Operation } from './ledger.js';
+import type { Answer, Operation } from './ledger.ts';
 
 export interface ClientSettings {
   readonly cluster: PbftCluster;

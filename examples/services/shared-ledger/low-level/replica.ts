@@ -8,7 +8,7 @@ import { openTcp } from '@dsys/transport/tcp';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { openLog } from '@dsys/wal/file';
 import { WebSocketServer } from 'ws';
-import { Ledger } from './ledger.js';
+import { Ledger } from './ledger.ts';
 
 /** Replica settings. The first three must be identical on all replicas. */
 export interface Settings {

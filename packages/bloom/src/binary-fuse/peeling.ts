@@ -12,7 +12,7 @@
  * another segment. Readers need no rule for that, because the segment count is stored.
  */
 import { assert } from '@dsys/codec';
-import { type FuseShape, locate, mixed, places } from './slots.js';
+import { type FuseShape, locate, mixed, places } from './slots.ts';
 
 /** A filled fingerprint table, with its seed and segment sizes. */
 export interface FuseTable extends FuseShape {

@@ -10,7 +10,7 @@
  * See Graf, Lemire, "Binary Fuse Filters: Fast and Smaller Than Xor Filters", 2022, §2. The mixing and shifts match the
  * authors' xor_singleheader library, so that its tables can be queried here. fmix64 is MurmurHash3's finalizer.
  */
-import { multiplyHigh } from '../arithmetic/multiply-high.js';
+import { multiplyHigh } from '../arithmetic/multiply-high.ts';
 
 /** The seed and table geometry of a binary fuse filter. */
 export interface FuseShape {

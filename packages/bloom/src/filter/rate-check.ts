@@ -2,7 +2,7 @@
  * Warns about sizes at which a filter misses its false positive rate. The formulas of `sizing.ts` assume independent,
  * uniform bit positions. Sizes must not change, because new filters have to merge with stored ones.
  */
-import { type BloomParameters, type ItemOptions, MAX_BITS, splitBlockRate } from './sizing.js';
+import { type BloomParameters, type ItemOptions, MAX_BITS, splitBlockRate } from './sizing.ts';
 
 declare const console: { warn(message: string): void };
 

@@ -20,7 +20,7 @@ import {
   resolveStructureOptions,
   type UnknownOptionPolicy,
 } from '@dsys/codec';
-import { BLOCK_WORDS } from '../layouts/split-block.js';
+import { BLOCK_WORDS } from '../layouts/split-block.ts';
 
 /** The layout of a key's bits: all in one block of 256 bits, as in Parquet, or anywhere in the filter. */
 export type BloomLayout = 'split-block' | 'classic';

@@ -11,7 +11,7 @@
  * The paper reduces a modulo the number of bits. This implementation avoids the division by selecting the word with a
  * multiplication and the bit with the low five bits. For filters of up to 2^32 bits, the bias is at most 1/32.
  */
-import { multiplyHigh } from '../arithmetic/multiply-high.js';
+import { multiplyHigh } from '../arithmetic/multiply-high.ts';
 
 /** Sets the bits of one hash. */
 export function insertAnywhere(words: Uint32Array, hashCount: number, low: number, high: number): void {

@@ -9,11 +9,11 @@
  */
 
 import type { UndoLog } from '@dsys/codec';
-import { multiplyHigh } from '../arithmetic/multiply-high.js';
-import { moved } from '../errors.js';
-import type { BloomLayout } from '../filter/sizing.js';
-import { insertAnywhere, isAnywhere } from './classic.js';
-import { BLOCK_WORDS, insertIntoBlock, isInBlock } from './split-block.js';
+import { multiplyHigh } from '../arithmetic/multiply-high.ts';
+import { moved } from '../errors.ts';
+import type { BloomLayout } from '../filter/sizing.ts';
+import { insertAnywhere, isAnywhere } from './classic.ts';
+import { BLOCK_WORDS, insertIntoBlock, isInBlock } from './split-block.ts';
 
 /** The parameters that, together with the filter's size, determine a hash's bit positions. */
 export interface Shape {

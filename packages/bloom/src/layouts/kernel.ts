@@ -16,9 +16,9 @@
  * Security Policy), or if the filter is too large, a TypeScript fallback sets the same bits.
  */
 import { hashBatches, hashKernel, type KeyBatch, type PackedKeys, wasmExports } from '@dsys/hash/batch';
-import { moved } from '../errors.js';
-import { KERNEL } from './kernel.bytes.js';
-import { BLOCK_WORDS } from './split-block.js';
+import { moved } from '../errors.ts';
+import { KERNEL } from './kernel.bytes.ts';
+import { BLOCK_WORDS } from './split-block.ts';
 
 /** Maximum number of keys per call. */
 const MAX_KEYS_PER_CALL = 2048;

@@ -11,8 +11,8 @@
  * Parquet format, BloomFilter.md). The idea comes from Putze, Sanders, Singler, "Cache-, hash- and space-efficient
  * Bloom filters", 2007.
  */
-import { multiplyHigh } from '../arithmetic/multiply-high.js';
-import { popcount } from '../arithmetic/popcount.js';
+import { multiplyHigh } from '../arithmetic/multiply-high.ts';
+import { popcount } from '../arithmetic/popcount.ts';
 
 /** Number of 32-bit words per block. */
 export const BLOCK_WORDS = 8;

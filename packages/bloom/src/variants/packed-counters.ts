@@ -4,7 +4,7 @@
  *
  * Words are read through a `DataView`, because a caller's array need not be aligned.
  */
-import { popcount } from '../arithmetic/popcount.js';
+import { popcount } from '../arithmetic/popcount.ts';
 
 /** Counter width in bits. Counters saturate at 15 or 255. */
 export type CounterBits = 4 | 8;

@@ -3,7 +3,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { checkClusterOptions, checkLinkFaults } from '../cluster-options.js';
+import { checkClusterOptions, checkLinkFaults } from '../cluster-options.ts';
 import type {
   Cluster,
   ClusterEvent,
@@ -14,17 +14,17 @@ import type {
   LinkFaults,
   NodeOptions,
   Side,
-} from '../cluster-types.js';
-import { ChaosError, logExcerpt, messageOf } from '../errors.js';
-import type { Link } from '../traffic.js';
-import { requireNumbers, requireOneOf, requireSubsets } from '../validation.js';
-import { ExternalNode } from './external.js';
-import { type Command, Processes } from './processes.js';
-import { TcpProxy } from './proxy.js';
-import { waitUntilReady } from './readiness.js';
-import { CLIENT } from './socket-table.js';
-import { printProgress, reportProgress } from './waiting.js';
-import { onRunnerExit } from './watchdog.js';
+} from '../cluster-types.ts';
+import { ChaosError, logExcerpt, messageOf } from '../errors.ts';
+import type { Link } from '../traffic.ts';
+import { requireNumbers, requireOneOf, requireSubsets } from '../validation.ts';
+import { ExternalNode } from './external.ts';
+import { type Command, Processes } from './processes.ts';
+import { TcpProxy } from './proxy.ts';
+import { waitUntilReady } from './readiness.ts';
+import { CLIENT } from './socket-table.ts';
+import { printProgress, reportProgress } from './waiting.ts';
+import { onRunnerExit } from './watchdog.ts';
 
 /** Time for a node to release what SIGKILL would leave behind, such as PostgreSQL's shared memory. */
 const GRACE_MS = 1000;

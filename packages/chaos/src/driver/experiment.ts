@@ -1,14 +1,14 @@
 /** Controlled experiments, after "ChAP: Chaos Automation Platform" (Netflix Technology Blog, 2017). */
 import { abortable, isFailedAssertion, isProgrammingError, type OptionNames, resolveOptions } from '@dsys/codec';
-import { Budget } from '../budget.js';
-import type { Cluster } from '../cluster-types.js';
-import { messageOf, messageWithPlace } from '../errors.js';
-import { percentiles, type Sample } from '../report/summary.js';
-import type { ExperimentOptions, ExperimentResult, InstanceStats } from '../run-types.js';
-import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from '../validation.js';
-import { requireSuccess } from '../workloads/results.js';
-import { RUN_OPTION_NAMES, Run } from './run.js';
-import { sleep, until, withTimeout } from './waiting.js';
+import { Budget } from '../budget.ts';
+import type { Cluster } from '../cluster-types.ts';
+import { messageOf, messageWithPlace } from '../errors.ts';
+import { percentiles, type Sample } from '../report/summary.ts';
+import type { ExperimentOptions, ExperimentResult, InstanceStats } from '../run-types.ts';
+import { requireFunctions, requireIntegers, requireNumbers, requireOneOf } from '../validation.ts';
+import { requireSuccess } from '../workloads/results.ts';
+import { RUN_OPTION_NAMES, Run } from './run.ts';
+import { sleep, until, withTimeout } from './waiting.ts';
 
 const NAMES: OptionNames<ExperimentOptions> = {
   ...RUN_OPTION_NAMES,

@@ -1,9 +1,9 @@
 /** A server that the cluster did not start. It is controlled through the user's hooks, and never signalled. */
-import type { ClusterNode, ExternalNodeOptions } from '../cluster-types.js';
-import { ChaosError, messageOf } from '../errors.js';
-import { requireIntegers } from '../validation.js';
-import { probePort } from './ports.js';
-import { until, withTimeout } from './waiting.js';
+import type { ClusterNode, ExternalNodeOptions } from '../cluster-types.ts';
+import { ChaosError, messageOf } from '../errors.ts';
+import { requireIntegers } from '../validation.ts';
+import { probePort } from './ports.ts';
+import { until, withTimeout } from './waiting.ts';
 
 export class ExternalNode {
   /** The server's own port. A container can get another one at each start. */

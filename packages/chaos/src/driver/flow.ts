@@ -1,6 +1,6 @@
 /** One direction of a proxied connection: a queue that forwards bytes in order, subject to the link's faults. */
 import type { Socket } from 'node:net';
-import type { LinkFaults } from '../cluster-types.js';
+import type { LinkFaults } from '../cluster-types.ts';
 
 /** Maximum number of queued bytes before backpressure reaches the sender. */
 const MAX_QUEUED_BYTES = 1 << 20;

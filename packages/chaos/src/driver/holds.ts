@@ -3,9 +3,9 @@
  * before the fault until the others have tried to take it afterwards. Every wait here is bounded, and a longer hold
  * cannot make a correct lock look wrong.
  */
-import type { RecordedEvent } from '../workloads/types.js';
-import type { Run } from './run.js';
-import { sleep } from './waiting.js';
+import type { RecordedEvent } from '../workloads/types.ts';
+import type { Run } from './run.ts';
+import { sleep } from './waiting.ts';
 
 const HOLD_MS = 20;
 

@@ -6,11 +6,11 @@
  * Each client may use another node, so recovery and the final read must succeed through every client.
  */
 import { abortable } from '@dsys/codec';
-import { ChaosError } from '../errors.js';
-import type { Findings, Workload, WorkloadClient } from '../workloads/types.js';
-import type { Recorder } from './recorder.js';
-import type { Run } from './run.js';
-import { sleep } from './waiting.js';
+import { ChaosError } from '../errors.ts';
+import type { Findings, Workload, WorkloadClient } from '../workloads/types.ts';
+import type { Recorder } from './recorder.ts';
+import type { Run } from './run.ts';
+import { sleep } from './waiting.ts';
 
 const RETRY_MS = 100;
 const MIN_RECOVERY_STEPS = 50;

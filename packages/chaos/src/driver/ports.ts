@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
-import type { Endpoint } from '../cluster-types.js';
+import type { Endpoint } from '../cluster-types.ts';
 
 export const HOST = '127.0.0.1';
 

@@ -14,9 +14,9 @@ import {
   type Root,
   signalTree,
   trySignal,
-} from './process-tree.js';
-import { sleep } from './waiting.js';
-import { startWatchdog, type Watchdog } from './watchdog.js';
+} from './process-tree.ts';
+import { sleep } from './waiting.ts';
+import { startWatchdog, type Watchdog } from './watchdog.ts';
 
 export const MAX_LOG_LENGTH = 262_144;
 const host: Host = { fs, childProcess };

@@ -13,13 +13,13 @@
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { Endpoint, LinkFaults } from '../cluster-types.js';
-import { ChaosError } from '../errors.js';
-import { Traffic } from '../traffic.js';
-import { Flow } from './flow.js';
-import { bindEndpoint, HOST } from './ports.js';
-import { hasProc } from './process-tree.js';
-import { CLIENT, type OpenSocket, readSocketTable } from './socket-table.js';
+import type { Endpoint, LinkFaults } from '../cluster-types.ts';
+import { ChaosError } from '../errors.ts';
+import { Traffic } from '../traffic.ts';
+import { Flow } from './flow.ts';
+import { bindEndpoint, HOST } from './ports.ts';
+import { hasProc } from './process-tree.ts';
+import { CLIENT, type OpenSocket, readSocketTable } from './socket-table.ts';
 
 /** Minimum time between two lookups of new callers. */
 const BATCH_MS = 20;

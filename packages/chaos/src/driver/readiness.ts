@@ -1,9 +1,9 @@
 /** Waits until a started node is ready, and explains why if it is not. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { ClusterNode, NodeOptions } from '../cluster-types.js';
-import { probePort } from './ports.js';
-import { MAX_LOG_LENGTH } from './processes.js';
-import { until } from './waiting.js';
+import type { ClusterNode, NodeOptions } from '../cluster-types.ts';
+import { probePort } from './ports.ts';
+import { MAX_LOG_LENGTH } from './processes.ts';
+import { until } from './waiting.ts';
 
 export async function waitUntilReady(
   child: ChildProcessWithoutNullStreams,

@@ -2,16 +2,16 @@
 import { randomInt } from 'node:crypto';
 import { abortable, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
-import type { Cluster } from '../cluster-types.js';
-import type { RecordOptions, RecordResult } from '../run-types.js';
-import type { FaultContext } from '../schedule.js';
-import { requireFunctions, requireIntegers, requireNumbers } from '../validation.js';
-import type { Findings } from '../workloads/types.js';
-import { Holds } from './holds.js';
-import { Phases } from './phases.js';
-import { Recorder } from './recorder.js';
-import { RUN_OPTION_NAMES, Run } from './run.js';
-import { sleep, until } from './waiting.js';
+import type { Cluster } from '../cluster-types.ts';
+import type { RecordOptions, RecordResult } from '../run-types.ts';
+import type { FaultContext } from '../schedule.ts';
+import { requireFunctions, requireIntegers, requireNumbers } from '../validation.ts';
+import type { Findings } from '../workloads/types.ts';
+import { Holds } from './holds.ts';
+import { Phases } from './phases.ts';
+import { Recorder } from './recorder.ts';
+import { RUN_OPTION_NAMES, Run } from './run.ts';
+import { sleep, until } from './waiting.ts';
 
 const NAMES: OptionNames<RecordOptions> = {
   ...RUN_OPTION_NAMES,

@@ -7,12 +7,12 @@
  */
 import { isFailedAssertion, isProgrammingError } from '@dsys/codec';
 import { below, type Random } from '@dsys/codec/random';
-import { messageOf, messageWithPlace } from '../errors.js';
-import type { Sample } from '../report/summary.js';
-import { CorruptValue, timeOf } from '../workloads/results.js';
-import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.js';
-import type { Run } from './run.js';
-import { sleep, withTimeout } from './waiting.js';
+import { messageOf, messageWithPlace } from '../errors.ts';
+import type { Sample } from '../report/summary.ts';
+import { CorruptValue, timeOf } from '../workloads/results.ts';
+import type { Anomaly, RecordedEvent, WorkloadClient } from '../workloads/types.ts';
+import type { Run } from './run.ts';
+import { sleep, withTimeout } from './waiting.ts';
 
 interface Completion {
   readonly type: Sample['outcome'];

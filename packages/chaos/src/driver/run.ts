@@ -6,15 +6,15 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { type OptionNames, wrongType } from '@dsys/codec';
-import { checkProgressOptions } from '../cluster-options.js';
-import type { Cluster } from '../cluster-types.js';
-import { ChaosError, logExcerpt, printable } from '../errors.js';
-import { describeImpact, impactsOf, unusedLinkProblems } from '../report/impact.js';
-import { reportPage } from '../report/page.js';
-import { type Report, summaryOf } from '../report/summary.js';
-import type { FaultImpact, RunOptions } from '../run-types.js';
-import { requireIntegers, requireNumbers, requireOneOf } from '../validation.js';
-import { printProgress, reportProgress } from './waiting.js';
+import { checkProgressOptions } from '../cluster-options.ts';
+import type { Cluster } from '../cluster-types.ts';
+import { ChaosError, logExcerpt, printable } from '../errors.ts';
+import { describeImpact, impactsOf, unusedLinkProblems } from '../report/impact.ts';
+import { reportPage } from '../report/page.ts';
+import { type Report, summaryOf } from '../report/summary.ts';
+import type { FaultImpact, RunOptions } from '../run-types.ts';
+import { requireIntegers, requireNumbers, requireOneOf } from '../validation.ts';
+import { printProgress, reportProgress } from './waiting.ts';
 
 export const RUN_OPTION_NAMES: OptionNames<RunOptions> = {
   timeoutMs: true,

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { abortable } from '@dsys/codec';
-import { ChaosError, messageOf } from '../errors.js';
+import { ChaosError, messageOf } from '../errors.ts';
 
 const POLL_MS = 20;
 /** A check that hangs, for example on a connection that was opened too early, is retried with twice this timeout. */

@@ -13,7 +13,7 @@ import {
   type Root,
   signalTree,
   trySignal,
-} from './process-tree.js';
+} from './process-tree.ts';
 
 /** The program is passed as text, because a bundler or a test runner may leave no file to run. */
 const program = (): string => `

@@ -1,7 +1,7 @@
 /** Derives from a cluster's timeline what each fault touched, and which network faults touched nothing. */
-import type { ClusterEvent } from '../cluster-types.js';
-import type { FaultImpact } from '../run-types.js';
-import type { Sample } from './summary.js';
+import type { ClusterEvent } from '../cluster-types.ts';
+import type { FaultImpact } from '../run-types.ts';
+import type { Sample } from './summary.ts';
 
 const NOT_FAULTS: readonly ClusterEvent['type'][] = ['start', 'resume', 'heal', 'exit'];
 

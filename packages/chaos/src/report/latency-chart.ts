@@ -1,5 +1,5 @@
 /** Draws latencies over time as SVG. Horizontal positions are percentages, so that text keeps its size at any width. */
-import type { Report, Sample } from './summary.js';
+import type { Report, Sample } from './summary.ts';
 
 const HEIGHT = 200;
 /** The latency axis is logarithmic, and the same in all charts. */

@@ -1,8 +1,8 @@
 /** Builds the HTML report. It has no scripts, and its content security policy forbids scripts and network requests. */
-import { printable } from '../errors.js';
-import { describeImpact } from './impact.js';
-import { latencyChart, mark } from './latency-chart.js';
-import { percentiles, type Report, type Section, sectionsOf } from './summary.js';
+import { printable } from '../errors.ts';
+import { describeImpact } from './impact.ts';
+import { latencyChart, mark } from './latency-chart.ts';
+import { percentiles, type Report, type Section, sectionsOf } from './summary.ts';
 
 const escaped = (text: string): string => printable(text).replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
 

@@ -1,7 +1,7 @@
 /** The contents of a report, and their form as plain text. */
-import type { ClusterEvent } from '../cluster-types.js';
-import { printable } from '../errors.js';
-import type { FaultImpact } from '../run-types.js';
+import type { ClusterEvent } from '../cluster-types.ts';
+import { printable } from '../errors.ts';
+import type { FaultImpact } from '../run-types.ts';
 
 const MAX_LINES = 24;
 

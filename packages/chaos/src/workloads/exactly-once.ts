@@ -1,7 +1,7 @@
 /** The check that the set, queue and idempotency workloads share: each acknowledged write took effect exactly once. */
 import { type Operation, operationsOf } from '@dsys/check';
-import { bodyOf, timeOf, toIntegers } from './results.js';
-import type { Anomaly, CallContext, RecordedEvent, Workload } from './types.js';
+import { bodyOf, timeOf, toIntegers } from './results.ts';
+import type { Anomaly, CallContext, RecordedEvent, Workload } from './types.ts';
 
 /** The words in which a workload reports its anomalies. */
 interface Terms {

@@ -1,9 +1,9 @@
 import { type Operation, operationsOf } from '@dsys/check';
 import { resolveOptions } from '@dsys/codec';
-import { requireFunctions } from '../validation.js';
-import { checkExactlyOnce, observeWith } from './exactly-once.js';
-import { isResponse, requireSuccess } from './results.js';
-import type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.js';
+import { requireFunctions } from '../validation.ts';
+import { checkExactlyOnce, observeWith } from './exactly-once.ts';
+import { isResponse, requireSuccess } from './results.ts';
+import type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.ts';
 
 /** Maximum time that a client waits for another, so that both send a new key at the same moment. */
 const RENDEZVOUS_MS = 50;

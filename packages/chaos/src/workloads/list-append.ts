@@ -7,9 +7,9 @@ import {
   type Transaction,
 } from '@dsys/check';
 import { resolveOptions, wrongType } from '@dsys/codec';
-import { requireFunctions, requireIntegers, requireOneOf } from '../validation.js';
-import { timeOf, toIntegers } from './results.js';
-import type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.js';
+import { requireFunctions, requireIntegers, requireOneOf } from '../validation.ts';
+import { timeOf, toIntegers } from './results.ts';
+import type { Anomaly, CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.ts';
 
 /** A key is replaced by a new one after this many appends, so that reads stay short. */
 const MAX_APPENDS_PER_KEY = 32;

@@ -1,7 +1,7 @@
 import { resolveOptions } from '@dsys/codec';
-import { requireFunctions, requireNumbers } from '../validation.js';
-import { countOk, performWrite, requireSuccess, timeOf } from './results.js';
-import type { CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.js';
+import { requireFunctions, requireNumbers } from '../validation.ts';
+import { countOk, performWrite, requireSuccess, timeOf } from './results.ts';
+import type { CallContext, Findings, RecordedEvent, Workload, WorkloadClient } from './types.ts';
 
 /**
  * Options of {@link lockWorkload}.

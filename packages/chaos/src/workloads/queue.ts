@@ -1,8 +1,8 @@
 import { resolveOptions } from '@dsys/codec';
-import { requireFunctions, requireNumbers, requireOneOf } from '../validation.js';
-import { checkExactlyOnce, observeWith } from './exactly-once.js';
-import { bodyOf, countOk, performWrite, toInteger } from './results.js';
-import type { CallContext, Workload } from './types.js';
+import { requireFunctions, requireNumbers, requireOneOf } from '../validation.ts';
+import { checkExactlyOnce, observeWith } from './exactly-once.ts';
+import { bodyOf, countOk, performWrite, toInteger } from './results.ts';
+import type { CallContext, Workload } from './types.ts';
 
 /**
  * Options of {@link queueWorkload}.

@@ -1,8 +1,8 @@
 import { linearizable, type Operation, register, type Witness } from '@dsys/check';
 import { resolveOptions } from '@dsys/codec';
-import { requireFunctions, requireIntegers } from '../validation.js';
-import { bodyOf, countOk, performWrite, timeOf, toInteger } from './results.js';
-import type { Anomaly, CallContext, RecordedEvent, Workload, WorkloadClient } from './types.js';
+import { requireFunctions, requireIntegers } from '../validation.ts';
+import { bodyOf, countOk, performWrite, timeOf, toInteger } from './results.ts';
+import type { Anomaly, CallContext, RecordedEvent, Workload, WorkloadClient } from './types.ts';
 
 /** `k0` gets one in this many of its writes, so that a loss is read before the next write hides it. */
 const COLD_KEY_RATIO = 50;

@@ -1,6 +1,6 @@
 /** Interprets the results of the user's calls, so that a mistake in a call is not reported as an anomaly. */
 import { isUint8Array, wrongType } from '@dsys/codec';
-import type { CallContext, RecordedEvent, WorkloadClient } from './types.js';
+import type { CallContext, RecordedEvent, WorkloadClient } from './types.ts';
 
 /** A read succeeded, and returned data that no client can have written. */
 export class CorruptValue extends TypeError {}

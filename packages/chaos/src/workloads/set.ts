@@ -1,8 +1,8 @@
 import { resolveOptions } from '@dsys/codec';
-import { requireFunctions } from '../validation.js';
-import { checkExactlyOnce, observeWith } from './exactly-once.js';
-import { countOk, performWrite } from './results.js';
-import type { CallContext, Workload } from './types.js';
+import { requireFunctions } from '../validation.ts';
+import { checkExactlyOnce, observeWith } from './exactly-once.ts';
+import { countOk, performWrite } from './results.ts';
+import type { CallContext, Workload } from './types.ts';
 
 /**
  * Options of {@link setWorkload}.

@@ -1,6 +1,6 @@
 /** The contract between a workload and the recorder. */
 import type { HistoryEvent } from '@dsys/check';
-import type { FaultContext } from '../schedule.js';
+import type { FaultContext } from '../schedule.ts';
 
 /**
  * The last argument of every call to the system under test.

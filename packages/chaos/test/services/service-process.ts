@@ -1,7 +1,7 @@
 /** Small services. Each is correct, unless the environment variable `BUG` names one of its bugs. */
 import { openSync, readFileSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Call, clientOf, type Methods, serve } from './rpc.js';
+import { type Call, clientOf, type Methods, serve } from './rpc.ts';
 
 const { ROLE, BUG, DIR, PORT, PEER_PORT } = process.env;
 const peer = clientOf(Number(PEER_PORT));

@@ -13,9 +13,9 @@ import {
   registerWorkload,
   setWorkload,
   type Workload,
-} from '../../src/index.js';
-import { quiet } from '../nodes.js';
-import { type Call, clientOf } from './rpc.js';
+} from '../../src/index.ts';
+import { quiet } from '../nodes.ts';
+import { type Call, clientOf } from './rpc.ts';
 
 type WorkloadOn = (via: (client: number) => Call) => Workload;
 

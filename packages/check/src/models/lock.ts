@@ -1,4 +1,4 @@
-import { ILLEGAL, type Model, textOf } from '../model.js';
+import { ILLEGAL, type Model, textOf } from '../model.ts';
 
 /**
  * A mutex with `acquire` and `release`. The result `false` means that `acquire` failed. A release by a process that

@@ -1,4 +1,4 @@
-import { ILLEGAL, type Model, same } from '../model.js';
+import { ILLEGAL, type Model, same } from '../model.ts';
 
 /** A FIFO queue with `enqueue` and `dequeue`. `dequeue` returns `null` if the queue is empty. */
 export const queue: Model<readonly unknown[]> = {

@@ -1,5 +1,5 @@
-import type { Operation } from '../history.js';
-import { ILLEGAL, type Model, same } from '../model.js';
+import type { Operation } from '../history.ts';
+import { ILLEGAL, type Model, same } from '../model.ts';
 
 /** A register with `read` and `write`, or `get` and `put`. Its initial value is `null`. */
 export const register: Model<unknown> = {

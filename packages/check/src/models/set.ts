@@ -1,4 +1,4 @@
-import { ILLEGAL, type Model, same, textOf } from '../model.js';
+import { ILLEGAL, type Model, same, textOf } from '../model.ts';
 
 /** The state of the {@link set} model: its members as sorted canonical strings. */
 export type Members = readonly string[];

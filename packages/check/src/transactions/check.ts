@@ -7,16 +7,16 @@
  * execution. Only snapshot isolation, which allows some cycles, needs a further search (`write-conflicts.ts`).
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import type { HistoryEvent } from '../history.js';
-import { cycleAnomalies } from './cycle-anomalies.js';
-import { DependencyGraph } from './dependency-graph.js';
-import { Findings } from './findings.js';
-import { findLostWrites } from './lost-writes.js';
-import { transactionsOf } from './parse.js';
-import { checkLostUpdates, checkReads } from './read-anomalies.js';
-import type { Anomaly, IsolationLevel, Transaction, TransactionOptions, TransactionVerdict } from './types.js';
-import { type KeyHistory, keyHistoriesOf } from './version-order.js';
-import { checkWriteConflicts } from './write-conflicts.js';
+import type { HistoryEvent } from '../history.ts';
+import { cycleAnomalies } from './cycle-anomalies.ts';
+import { DependencyGraph } from './dependency-graph.ts';
+import { Findings } from './findings.ts';
+import { findLostWrites } from './lost-writes.ts';
+import { transactionsOf } from './parse.ts';
+import { checkLostUpdates, checkReads } from './read-anomalies.ts';
+import type { Anomaly, IsolationLevel, Transaction, TransactionOptions, TransactionVerdict } from './types.ts';
+import { type KeyHistory, keyHistoriesOf } from './version-order.ts';
+import { checkWriteConflicts } from './write-conflicts.ts';
 
 /** The isolation levels, from the weakest to the strongest. */
 export const ISOLATION_LEVELS: readonly IsolationLevel[] = [

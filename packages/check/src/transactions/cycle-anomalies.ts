@@ -1,10 +1,10 @@
 /** Finds, names and explains the cycles that an isolation level forbids. */
-import { type CycleRule, CycleSearch, type Edge, hasAdjacentRw, WITHOUT_ADJACENT_RW } from './cycle-search.js';
-import { type DependencyGraph, type Kind, keyIndexOf, kindOf } from './dependency-graph.js';
-import { titleOf } from './findings.js';
-import { label, quote, readText } from './text.js';
-import type { Anomaly, AnomalyName, CycleName, Dependency, IsolationLevel, Transaction } from './types.js';
-import { type Append, type KeyHistory, observedBy, UNREAD } from './version-order.js';
+import { type CycleRule, CycleSearch, type Edge, hasAdjacentRw, WITHOUT_ADJACENT_RW } from './cycle-search.ts';
+import { type DependencyGraph, type Kind, keyIndexOf, kindOf } from './dependency-graph.ts';
+import { titleOf } from './findings.ts';
+import { label, quote, readText } from './text.ts';
+import type { Anomaly, AnomalyName, CycleName, Dependency, IsolationLevel, Transaction } from './types.ts';
+import { type Append, type KeyHistory, observedBy, UNREAD } from './version-order.ts';
 
 const READ_COMMITTED: readonly CycleRule[] = [
   { kinds: ['ww'], allowsAdjacentRw: false },

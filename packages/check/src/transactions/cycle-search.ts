@@ -4,8 +4,8 @@
  * Each vertex has two states: 2i, and 2i + 1 for "entered by an anti-dependency". If the rule excludes adjacent
  * anti-dependencies, none leaves the second state. Every cycle of states then obeys the rule.
  */
-import { type DependencyGraph, type Kind, kindOf } from './dependency-graph.js';
-import { Digraph } from './digraph.js';
+import { type DependencyGraph, type Kind, kindOf } from './dependency-graph.ts';
+import { Digraph } from './digraph.ts';
 
 /** A dependency between two transactions. */
 export interface Edge {

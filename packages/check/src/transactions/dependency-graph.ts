@@ -5,9 +5,9 @@
  * readers of a key's last known version to its unread appends. They pass through auxiliary vertices instead. A path
  * between two transactions through auxiliary vertices stands for one dependency, and all its edges have the same label.
  */
-import { Digraph } from './digraph.js';
-import type { Dependency, Transaction } from './types.js';
-import { type KeyHistory, observedBy, orderOf, unreadWritersOf } from './version-order.js';
+import { Digraph } from './digraph.ts';
+import type { Dependency, Transaction } from './types.ts';
+import { type KeyHistory, observedBy, orderOf, unreadWritersOf } from './version-order.ts';
 
 export type Kind = Dependency['kind'];
 

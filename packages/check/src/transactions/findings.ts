@@ -1,4 +1,4 @@
-import type { Anomaly, AnomalyName, Transaction } from './types.js';
+import type { Anomaly, AnomalyName, Transaction } from './types.ts';
 
 const TITLES: Readonly<Record<AnomalyName, string>> = {
   'lost-write': 'an acknowledged append is missing',

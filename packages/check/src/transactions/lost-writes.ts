@@ -4,10 +4,10 @@
  * Such a read may only be stale, which the dependency graph explains better. Lost writes therefore replace cycles
  * only if there is further evidence for at least one of them.
  */
-import { Findings } from './findings.js';
-import { label, quote, readText } from './text.js';
-import type { Anomaly } from './types.js';
-import { type Append, isPrefix, type KeyHistory, orderOf, UNREAD } from './version-order.js';
+import { Findings } from './findings.ts';
+import { label, quote, readText } from './text.ts';
+import type { Anomaly } from './types.ts';
+import { type Append, isPrefix, type KeyHistory, orderOf, UNREAD } from './version-order.ts';
 
 export interface LostWrites {
   readonly anomaly: Anomaly;

@@ -1,6 +1,6 @@
 /** Converts events to transactions, and rejects a history that is not a list-append history. */
-import { HistoryError, type HistoryEvent, pairEvents } from '../history.js';
-import type { ListOperation, Transaction } from './types.js';
+import { HistoryError, type HistoryEvent, pairEvents } from '../history.ts';
+import type { ListOperation, Transaction } from './types.ts';
 
 /** Returns the transactions in invocation order, including the failed ones. */
 export function transactionsOf(history: readonly HistoryEvent[]): Transaction[] {

@@ -1,7 +1,7 @@
 /** Finds the anomalies that the reads of a single key show, without a dependency graph. */
-import type { Findings } from './findings.js';
-import { label, quote, readText } from './text.js';
-import { type Element, isPrefix, type KeyHistory, observedBy, orderOf, type Read } from './version-order.js';
+import type { Findings } from './findings.ts';
+import { label, quote, readText } from './text.ts';
+import { type Element, isPrefix, type KeyHistory, observedBy, orderOf, type Read } from './version-order.ts';
 
 /**
  * Reports the reads that every level forbids. Returns whether there are none. Only then is the key's version order

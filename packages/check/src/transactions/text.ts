@@ -1,5 +1,5 @@
 /** Formats the parts of an explanation. */
-import type { Transaction } from './types.js';
+import type { Transaction } from './types.ts';
 
 const MAX_CHARACTERS = 60;
 const MAX_ELEMENTS = 6;

@@ -3,9 +3,9 @@
  * transaction, and the longest read gives the order of its elements. Committed appends that were never read follow
  * them, in an unknown order.
  */
-import { HistoryError } from '../history.js';
-import { quote } from './text.js';
-import type { Transaction } from './types.js';
+import { HistoryError } from '../history.ts';
+import { quote } from './text.ts';
+import type { Transaction } from './types.ts';
 
 export type Element = string | number;
 

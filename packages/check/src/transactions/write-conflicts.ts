@@ -6,11 +6,11 @@
  * the search guesses the order of completion. If that closes a cycle, one of the guesses on the cycle must be reversed,
  * and it tries each in turn.
  */
-import { explainEdge } from './cycle-anomalies.js';
-import { CycleSearch, type Edge, WITHOUT_ADJACENT_RW } from './cycle-search.js';
-import { type DependencyGraph, keyIndexOf, labelOf } from './dependency-graph.js';
-import type { Findings } from './findings.js';
-import { label, quote } from './text.js';
+import { explainEdge } from './cycle-anomalies.ts';
+import { CycleSearch, type Edge, WITHOUT_ADJACENT_RW } from './cycle-search.ts';
+import { type DependencyGraph, keyIndexOf, labelOf } from './dependency-graph.ts';
+import type { Findings } from './findings.ts';
+import { label, quote } from './text.ts';
 
 /** Transactions of one component with unread appends to one key, in order of completion. */
 interface Conflict {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { TransitionSystem } from '../../src/index.js';
-import { explore } from './exploring.js';
+import type { TransitionSystem } from '../../src/index.ts';
+import { explore } from './exploring.ts';
 
 /** Srikanth and Toueg's reliable broadcast (1987, Figure 7), as in tlaplus/Examples `bcastByz/bcastByz.tla`. */
 interface State {

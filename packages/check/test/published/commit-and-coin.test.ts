@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { TransitionSystem } from '../../src/index.js';
-import { explore } from './exploring.js';
+import type { TransitionSystem } from '../../src/index.ts';
+import { explore } from './exploring.ts';
 
 type Manager = 'working' | 'prepared' | 'committed' | 'aborted';
 

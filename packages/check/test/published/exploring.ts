@@ -1,5 +1,5 @@
 /** Runs `explore` and reports its speed. */
-import { type Exploration, type ExploreOptions, explore as plain, type TransitionSystem } from '../../src/index.js';
+import { type Exploration, type ExploreOptions, explore as plain, type TransitionSystem } from '../../src/index.ts';
 
 export function explore<S>(system: TransitionSystem<S>, options: ExploreOptions<S> = {}): Exploration<S> {
   const began = performance.now();

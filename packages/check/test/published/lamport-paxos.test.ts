@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { TransitionSystem } from '../../src/index.js';
-import { explore } from './exploring.js';
+import type { TransitionSystem } from '../../src/index.ts';
+import { explore } from './exploring.ts';
 
 /**
  * Lamport's specification of Paxos without proposer state (tlaplus/Examples, `PaxosHowToWinATuringAward/Paxos.tla`).

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explore } from './exploring.js';
+import { explore } from './exploring.ts';
 import {
   isLinearizable,
   type Message,
@@ -7,7 +7,7 @@ import {
   registerClients,
   type Server,
   type World,
-} from './register-clients.js';
+} from './register-clients.ts';
 
 type Ballot = readonly [round: number, id: number];
 type Proposal = readonly [request: number, client: number, value: string];

@@ -3,7 +3,7 @@
  * then reads once. The network reorders messages, but does not lose or duplicate them. The state includes the client
  * history, which is checked for linearizability, so the history's representation affects the state counts.
  */
-import type { TransitionSystem } from '../../src/index.js';
+import type { TransitionSystem } from '../../src/index.ts';
 
 export type Message = readonly [type: string, ...args: unknown[]];
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explore } from './exploring.js';
+import { explore } from './exploring.ts';
 import {
   isLinearizable,
   type Message,
@@ -8,7 +8,7 @@ import {
   registerClients,
   type Server,
   type World,
-} from './register-clients.js';
+} from './register-clients.ts';
 
 /** One copy, one server: `examples/single-copy-register.rs`. */
 const singleCopy: Server<string> = {

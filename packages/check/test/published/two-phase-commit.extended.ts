@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { leastOf, permutations, type TransitionSystem } from '../../src/index.js';
-import { explore } from './exploring.js';
+import { leastOf, permutations, type TransitionSystem } from '../../src/index.ts';
+import { explore } from './exploring.ts';
 
 /**
  * Two-phase commit as in Gray and Lamport's *Consensus on Transaction Commit* (2006) and stateright's example: messages

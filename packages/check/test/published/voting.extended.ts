@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { leastOf, permutations, type TransitionSystem } from '../../src/index.js';
-import { explore } from './exploring.js';
+import { leastOf, permutations, type TransitionSystem } from '../../src/index.ts';
+import { explore } from './exploring.ts';
 
 /** Lamport's Voting and VoteProof (tlaplus/Examples): the message-free abstraction that Paxos refines. */
 interface State {

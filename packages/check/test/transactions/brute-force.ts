@@ -2,7 +2,7 @@
  * Decides isolation levels by their operational definitions, without a dependency graph: it executes the transactions
  * in every commit order, with and without each transaction whose outcome is unknown.
  */
-import type { IsolationLevel, Transaction } from '../../src/index.js';
+import type { IsolationLevel, Transaction } from '../../src/index.ts';
 
 type State = Readonly<Record<string, readonly (string | number)[]>>;
 

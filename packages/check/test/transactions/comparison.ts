@@ -6,9 +6,9 @@ import {
   type Dependency,
   type IsolationLevel,
   type Transaction,
-} from '../../src/index.js';
-import { hasExecution } from './brute-force.js';
-import { randomTransactions } from './histories.js';
+} from '../../src/index.ts';
+import { hasExecution } from './brute-force.ts';
+import { randomTransactions } from './histories.ts';
 
 /** Returns how often each verdict and each anomaly occurred. */
 export function compareWithBruteForce(level: IsolationLevel, seeds: number): Record<string, number> {

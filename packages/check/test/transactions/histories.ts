@@ -1,6 +1,6 @@
 /** Random and scripted list-append histories. */
 import { below, pick, type Random, seededRandom } from '@dsys/core';
-import type { HistoryEvent, ListOperation, Transaction } from '../../src/index.js';
+import type { HistoryEvent, ListOperation, Transaction } from '../../src/index.ts';
 
 type State = Record<string, number[]>;
 

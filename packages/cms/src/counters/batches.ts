@@ -1,12 +1,12 @@
 /** Batch updates and queries. They process one row at a time, so that SIMD code can compute many indexes at once. */
 import type { UndoLog } from '@dsys/codec';
 import { hashBatches, type KeyBatch } from '@dsys/hash/batch';
-import { outOfRange, wrongType } from '../errors.js';
-import { indexesOf, MAX_KEYS_PER_CALL } from './column-kernel.js';
-import { checkCount } from './dimensions.js';
-import { ROW_STEP } from './row-hash.js';
-import { addPlain, type Cells, maxCounter, type Table } from './table.js';
-import { saveKeys } from './undo.js';
+import { outOfRange, wrongType } from '../errors.ts';
+import { indexesOf, MAX_KEYS_PER_CALL } from './column-kernel.ts';
+import { checkCount } from './dimensions.ts';
+import { ROW_STEP } from './row-hash.ts';
+import { addPlain, type Cells, maxCounter, type Table } from './table.ts';
+import { saveKeys } from './undo.ts';
 
 /** Adds a batch of keys using the update rule `add`. Each key counts once, or by its entry in `counts`. */
 export function addKeys(

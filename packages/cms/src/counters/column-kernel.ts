@@ -4,8 +4,8 @@
  * disabled in `@dsys/hash/batch`.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
-import { KERNEL } from './kernel.bytes.js';
-import { columnOf } from './row-hash.js';
+import { KERNEL } from './kernel.bytes.ts';
+import { columnOf } from './row-hash.ts';
 
 /** Maximum number of keys per call, limited by the module's memory. */
 export const MAX_KEYS_PER_CALL = 2048;

@@ -1,5 +1,5 @@
 /** Converts between a sketch's error bound and its dimensions. */
-import { outOfRange, wrongType } from '../errors.js';
+import { outOfRange, wrongType } from '../errors.ts';
 
 /** The dimensions of a sketch. */
 export interface Shape {

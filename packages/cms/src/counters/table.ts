@@ -5,9 +5,9 @@
  *     row 0   │ 0 │ 7 │ 2 │ 0 │       a occurred 3 times, b 4, c 2
  *     row 1   │ 3 │ 0 │ 4 │ 2 │       a is in cells 1 and 0: min(7, 3) = 3
  */
-import { CountMinError, checkSame, outOfRange } from '../errors.js';
-import { type CounterBits, checkCounterBits, checkShape, MAX_DEPTH, type Shape } from './dimensions.js';
-import { columnOf, ROW_STEP } from './row-hash.js';
+import { CountMinError, checkSame, outOfRange } from '../errors.ts';
+import { type CounterBits, checkCounterBits, checkShape, MAX_DEPTH, type Shape } from './dimensions.ts';
+import { columnOf, ROW_STEP } from './row-hash.ts';
 
 /** 32-bit counters, or integers up to 2^53 − 1 as float64. */
 export type Cells = Uint32Array | Float64Array;

@@ -1,7 +1,7 @@
 /** Saves the counters of a table for a savepoint, before they change. */
 import type { UndoLog } from '@dsys/codec';
-import { columnOf, ROW_STEP } from './row-hash.js';
-import type { addPlain, Table } from './table.js';
+import { columnOf, ROW_STEP } from './row-hash.ts';
+import type { addPlain, Table } from './table.ts';
 
 /** Saves the whole table. Its `cells` are a new array afterward. */
 export function saveTable(log: UndoLog, table: Table): void {

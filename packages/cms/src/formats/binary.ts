@@ -19,10 +19,10 @@ import {
   writeU64,
   writeU64Number,
 } from '@dsys/codec';
-import { type CounterBits, MAX_CELLS, MAX_DEPTH } from '../counters/dimensions.js';
-import type { Cells, Table } from '../counters/table.js';
-import { outOfRange, resolveStructureOptions } from '../errors.js';
-import type { ReadOptions, UpdateRule } from '../sketch/base-count-min.js';
+import { type CounterBits, MAX_CELLS, MAX_DEPTH } from '../counters/dimensions.ts';
+import type { Cells, Table } from '../counters/table.ts';
+import { outOfRange, resolveStructureOptions } from '../errors.ts';
+import type { ReadOptions, UpdateRule } from '../sketch/base-count-min.ts';
 
 const KIND = 'cms';
 const VERSION = 1;

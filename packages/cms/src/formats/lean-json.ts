@@ -1,7 +1,7 @@
 /** The JSON format of the lean class. It lists the counters, because the binary format would enlarge the lean bundle. */
 import { jsonIntegers, wrongType } from '@dsys/codec';
-import { type CounterBits, checkCount } from '../counters/dimensions.js';
-import { emptyTable, maxCounter, type Table } from '../counters/table.js';
+import { type CounterBits, checkCount } from '../counters/dimensions.ts';
+import { emptyTable, maxCounter, type Table } from '../counters/table.ts';
 
 export const toLeanJson = ({ width, depth, counterBits, total, rounding, cells }: Table): object => ({
   kind: 'dsys-lean-cms',

@@ -12,12 +12,12 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
-import { leastOf, type Table } from '../counters/table.js';
-import { Candidates, MAX_CAPACITY } from '../top-k/candidates.js';
-import type { CountMinTopK } from '../top-k/count-min-top-k.js';
-import type { SpaceSaving } from '../top-k/space-saving.js';
-import { MAX_KEY_BYTES, readKey, writeKey } from '../top-k/stored-key.js';
-import { MAX_BYTES, readParameters, readTable, writeParameters, writeTable } from './binary.js';
+import { leastOf, type Table } from '../counters/table.ts';
+import { Candidates, MAX_CAPACITY } from '../top-k/candidates.ts';
+import type { CountMinTopK } from '../top-k/count-min-top-k.ts';
+import type { SpaceSaving } from '../top-k/space-saving.ts';
+import { MAX_KEY_BYTES, readKey, writeKey } from '../top-k/stored-key.ts';
+import { MAX_BYTES, readParameters, readTable, writeParameters, writeTable } from './binary.ts';
 
 const KIND = 'topk';
 const VERSION = 1;

@@ -9,13 +9,13 @@
  * (`TopK`) must be copied in any case, so move them as bytes.
  */
 
-import { checkCounterBits, checkShape } from '../counters/dimensions.js';
-import { emptyCells, type Table } from '../counters/table.js';
-import { outOfRange, wrongType } from '../errors.js';
-import { ConservativeCountMin } from '../sketch/conservative-update.js';
-import { CountMinSketch } from '../sketch/count-min-sketch.js';
-import { DyadicCountMin } from '../variants/dyadic.js';
-import { WindowedCountMin } from '../variants/sliding-window.js';
+import { checkCounterBits, checkShape } from '../counters/dimensions.ts';
+import { emptyCells, type Table } from '../counters/table.ts';
+import { outOfRange, wrongType } from '../errors.ts';
+import { ConservativeCountMin } from '../sketch/conservative-update.ts';
+import { CountMinSketch } from '../sketch/count-min-sketch.ts';
+import { DyadicCountMin } from '../variants/dyadic.ts';
+import { WindowedCountMin } from '../variants/sliding-window.ts';
 
 /** The sketches that {@link toTransferable} accepts. */
 export type Transferable = CountMinSketch | ConservativeCountMin | WindowedCountMin | DyadicCountMin;

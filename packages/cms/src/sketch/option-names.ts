@@ -1,6 +1,6 @@
 /** The option names that the sketch factories share. */
 import type { OptionNames } from '@dsys/codec';
-import type { ErrorOptions, ShapeOptions } from './base-count-min.js';
+import type { ErrorOptions, ShapeOptions } from './base-count-min.ts';
 
 export const ERROR_OPTIONS: OptionNames<ErrorOptions> = { epsilon: true, delta: true, rule: true, counterBits: true };
 

@@ -10,9 +10,9 @@
  * The counting runs in WebAssembly (`kernel/assembly/space-saving.ts`), on a copy of the slots.
  */
 import { hashBatches, hashKernel, type PackedKeys, wasmExports } from '@dsys/hash/batch';
-import type { Candidates } from './candidates.js';
-import { KERNEL } from './kernel.bytes.js';
-import { MAX_KEY_BYTES } from './stored-key.js';
+import type { Candidates } from './candidates.ts';
+import { KERNEL } from './kernel.bytes.ts';
+import { MAX_KEY_BYTES } from './stored-key.ts';
 
 /** Minimum ratio of keys to capacity. Below it, rebuilding the heap costs more than maintaining it. */
 const MIN_KEYS_PER_SLOT = 4;

@@ -1,9 +1,9 @@
 /** Factories for the two top-k algorithms. */
 import { type BytesJson, fromBytesJson } from '@dsys/codec';
-import { decodeTopK } from '../formats/top-k-binary.js';
-import type { ErrorOptions, ShapeOptions } from '../sketch/base-count-min.js';
-import { CountMinTopK, type KOption } from './count-min-top-k.js';
-import { SpaceSaving, type SpaceSavingOptions } from './space-saving.js';
+import { decodeTopK } from '../formats/top-k-binary.ts';
+import type { ErrorOptions, ShapeOptions } from '../sketch/base-count-min.ts';
+import { CountMinTopK, type KOption } from './count-min-top-k.ts';
+import { SpaceSaving, type SpaceSavingOptions } from './space-saving.ts';
 
 /** A top-k list. `algorithm` distinguishes the two kinds. */
 export type TopK = SpaceSaving | CountMinTopK;

@@ -4,7 +4,7 @@
  */
 import type { UndoLog } from '@dsys/codec';
 import { xxh64Lanes } from '@dsys/hash';
-import { type CounterBits, MAX_CELLS, type Shape } from '../counters/dimensions.js';
+import { type CounterBits, MAX_CELLS, type Shape } from '../counters/dimensions.ts';
 import {
   addPlain,
   checkOverflow,
@@ -13,9 +13,9 @@ import {
   maxCounter,
   removePlain,
   type Table,
-} from '../counters/table.js';
-import { saveCell, saveKey } from '../counters/undo.js';
-import { outOfRange } from '../errors.js';
+} from '../counters/table.ts';
+import { saveCell, saveKey } from '../counters/undo.ts';
+import { outOfRange } from '../errors.ts';
 
 /** The counters of one level. An exact level has a single row, in which counter i belongs to interval i. */
 export type Level = Table;

@@ -1,8 +1,8 @@
-import { wrongType } from '../bad-option.js';
-import { resolveOptions } from '../option-names.js';
-import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
-import { LAWS } from './properties.js';
-import { type Tally, Trial } from './trial.js';
+import { wrongType } from '../bad-option.ts';
+import { resolveOptions } from '../option-names.ts';
+import type { CheckOptions, CodecUnderTest } from './codec-under-test.ts';
+import { LAWS } from './properties.ts';
+import { type Tally, Trial } from './trial.ts';
 
 /** One property test ("law") of a codec. */
 export interface CodecLaw {

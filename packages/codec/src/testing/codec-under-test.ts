@@ -1,4 +1,4 @@
-import type { Random } from './random.js';
+import type { Random } from './random.ts';
 
 /** The codec under test, with sample values and a description of its format. */
 export interface CodecUnderTest<T> {

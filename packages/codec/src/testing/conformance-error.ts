@@ -1,6 +1,6 @@
-import { BrandedError } from '../branded-error.js';
-import { spacedHex } from '../spaced-hex.js';
-import type { CheckOptions } from './codec-under-test.js';
+import { BrandedError } from '../branded-error.ts';
+import { spacedHex } from '../spaced-hex.ts';
+import type { CheckOptions } from './codec-under-test.ts';
 
 /** The details of a `CodecLawBroken`. */
 export interface BrokenDetails {

@@ -1,4 +1,4 @@
-import { builtInClassOf, isDate, isMap, isSet } from '../realms.js';
+import { builtInClassOf, isDate, isMap, isSet } from '../realms.ts';
 
 /**
  * Tests two values for deep equality. Primitives are compared with `Object.is` (−0 differs from 0, and NaN equals NaN),

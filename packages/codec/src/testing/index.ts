@@ -9,9 +9,9 @@
  * @module
  */
 
-export { type CodecLaw, checkCodec, codecLaws } from './check.js';
-export type { CheckOptions, ChecksummedPart, CodecUnderTest } from './codec-under-test.js';
-export { type BrokenDetails, CodecLawBroken } from './conformance-error.js';
-export { insideEnvelope } from './inside-envelope.js';
-export { Random } from './random.js';
-export type { Tally } from './trial.js';
+export { type CodecLaw, checkCodec, codecLaws } from './check.ts';
+export type { CheckOptions, ChecksummedPart, CodecUnderTest } from './codec-under-test.ts';
+export { type BrokenDetails, CodecLawBroken } from './conformance-error.ts';
+export { insideEnvelope } from './inside-envelope.ts';
+export { Random } from './random.ts';
+export type { Tally } from './trial.ts';

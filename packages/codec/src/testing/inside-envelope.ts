@@ -1,5 +1,5 @@
-import { peekEnvelope, sealEnvelope } from '../envelope.js';
-import type { ChecksummedPart } from './codec-under-test.js';
+import { peekEnvelope, sealEnvelope } from '../envelope.ts';
+import type { ChecksummedPart } from './codec-under-test.ts';
 
 const HEADER_BYTES = 16;
 

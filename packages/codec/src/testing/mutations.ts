@@ -1,5 +1,5 @@
 /** Fuzzing mutations of valid encodings. Each has an ID with which a failure can be reproduced. */
-import type { Random } from './random.js';
+import type { Random } from './random.ts';
 
 /** A mutated encoding. */
 export interface Mutation {

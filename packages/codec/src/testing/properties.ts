@@ -1,7 +1,7 @@
 /** The properties ("laws") that every codec for untrusted input must satisfy, one per function. */
-import { cuts, edited, flips, type Mutation, oversizedLengths, paddings, tails } from './mutations.js';
-import type { Random } from './random.js';
-import { sameBytes, type Trial } from './trial.js';
+import { cuts, edited, flips, type Mutation, oversizedLengths, paddings, tails } from './mutations.ts';
+import type { Random } from './random.ts';
+import { sameBytes, type Trial } from './trial.ts';
 
 /** A property's name and its test. */
 export interface Property {

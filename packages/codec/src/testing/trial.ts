@@ -1,10 +1,10 @@
-import { isDecodeError } from '../errors.js';
-import { isError } from '../realms.js';
-import { AllocationMeter, AllocationRefused } from './allocation.js';
-import type { CheckOptions, CodecUnderTest } from './codec-under-test.js';
-import { CodecLawBroken, toHex } from './conformance-error.js';
-import { deepEqual } from './equal.js';
-import { Random } from './random.js';
+import { isDecodeError } from '../errors.ts';
+import { isError } from '../realms.ts';
+import { AllocationMeter, AllocationRefused } from './allocation.ts';
+import type { CheckOptions, CodecUnderTest } from './codec-under-test.ts';
+import { CodecLawBroken, toHex } from './conformance-error.ts';
+import { deepEqual } from './equal.ts';
+import { Random } from './random.ts';
 
 /** A sample value and its encoding. */
 export interface Sample<T> {

@@ -13,7 +13,7 @@
  * An unanswered request may have met a slow link or an outage, so it lowers the estimate only provisionally. If the next
  * answer needs no extra time, it was an outage, and the earlier estimate applies again.
  */
-import type { Clock } from '../driver/time/clock.js';
+import type { Clock } from '../driver/time/clock.ts';
 
 /** Fewer bytes than this take no significant time, on any link that a cluster can use. */
 export const SMALL_BYTES: number = 16 * 1_024;

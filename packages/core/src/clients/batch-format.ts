@@ -8,7 +8,7 @@
  * first byte is the format version. A node that only reads version 1 therefore never mistakes a batch for a request.
  */
 import { ByteReader, joinBytes, readFixedBytes, readU8, readU32 } from '@dsys/codec';
-import { MAX_REPLY_BYTES, replyTooLarge } from './http-response.js';
+import { MAX_REPLY_BYTES, replyTooLarge } from './http-response.ts';
 
 /** The content type of a batch and of its response. */
 export const BATCH_CONTENT_TYPE = 'application/vnd.dsys.batch';

@@ -1,6 +1,6 @@
 /** Streams the replies to a batch. Replies that become ready in the same turn of the event loop share one write. */
-import type { Clock } from '../driver/time/clock.js';
-import { encodeFrames, type Frame, MAX_BATCH_BYTES } from './batch-format.js';
+import type { Clock } from '../driver/time/clock.ts';
+import { encodeFrames, type Frame, MAX_BATCH_BYTES } from './batch-format.ts';
 
 /** The body of an HTTP response. */
 export interface ResponseBody {

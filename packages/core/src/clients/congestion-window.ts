@@ -7,7 +7,7 @@
  *
  * `docs/decisions/0115-calls-on-slow-links.md` has the reasons, and the other rules for slow links.
  */
-import type { Clock } from '../driver/time/clock.js';
+import type { Clock } from '../driver/time/clock.ts';
 
 /** Minimum window. Only fast calls widen a small window again, so an idle caller keeps its size. */
 const MIN_BYTES = 64 * 1_024;

@@ -13,14 +13,14 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { checkCredentials, dnsDelayOf, sharedLookup } from '@dsys/transport';
-import { systemClock } from '../driver/time/clock.js';
-import type { ClientCredentials } from './credentials.js';
-import type { HeaderMap } from './headers.js';
-import { MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.js';
-import { describeError } from './network-errors.js';
-import { isUrl } from './nodes.js';
-import { nodeModule } from './runtime.js';
-import type { AttemptResult } from './transport.js';
+import { systemClock } from '../driver/time/clock.ts';
+import type { ClientCredentials } from './credentials.ts';
+import type { HeaderMap } from './headers.ts';
+import { MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.ts';
+import { describeError } from './network-errors.ts';
+import { isUrl } from './nodes.ts';
+import { nodeModule } from './runtime.ts';
+import type { AttemptResult } from './transport.ts';
 
 /** The status and headers of a response. */
 export interface ResponseHead {

@@ -3,9 +3,9 @@
  * `docs/decisions/0107-credential-renewal.md` has the reasons.
  */
 import { CredentialReport, checkCredentials, type PemCredentials } from '@dsys/transport';
-import type { HealthIssue, ServiceHealth } from '../driver/telemetry/health.js';
-import type { Log } from '../driver/telemetry/hooks.js';
-import { nodeModule } from './runtime.js';
+import type { HealthIssue, ServiceHealth } from '../driver/telemetry/health.ts';
+import type { Log } from '../driver/telemetry/hooks.ts';
+import { nodeModule } from './runtime.ts';
 
 export interface CredentialMonitorOptions {
   /** The holder's name in messages, such as `n1` or `this client`. */

@@ -1,9 +1,9 @@
 /** The HTTP transport for runtimes other than Node.js. Each request is one call of `fetch`. */
-import { readAtMost } from './body.js';
-import type { HeaderMap } from './headers.js';
-import { CONTENT_TYPE, MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.js';
-import { describeError, isConnectError } from './network-errors.js';
-import type { ClientTransport } from './transport.js';
+import { readAtMost } from './body.ts';
+import type { HeaderMap } from './headers.ts';
+import { CONTENT_TYPE, MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.ts';
+import { describeError, isConnectError } from './network-errors.ts';
+import type { ClientTransport } from './transport.ts';
 
 /** The part of `fetch` that a client uses. The global `fetch` has this type. */
 export type ClientFetch = (

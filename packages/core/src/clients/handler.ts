@@ -3,8 +3,8 @@
  * `requestReply` from `@dsys/transport` serves it over WebSockets and message ports.
  */
 import { isDecodeError, isError, outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.js';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import { decodeRequest, encodeReply, HEAD_BYTES, type Reply, type WireRequest } from './wire-format.ts';
 
 /** The methods that a node needs in order to serve clients. `RaftNode` and every other `LogNode` have them. */
 export interface NodeForClients {

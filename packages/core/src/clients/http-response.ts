@@ -1,6 +1,6 @@
 /** The interpretation of an HTTP response, which all HTTP transports share. */
-import type { AttemptResult } from './transport.js';
-import { encodeReply } from './wire-format.js';
+import type { AttemptResult } from './transport.ts';
+import { encodeReply } from './wire-format.ts';
 
 /** The content type of a single request or reply. A browser sends it across origins only after a CORS preflight. */
 export const CONTENT_TYPE = 'application/octet-stream';

@@ -8,25 +8,25 @@
  */
 import { isDecodeError, maskArgument, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials, isLoopbackHost, OpenConnections, type PemCredentials } from '@dsys/transport';
-import type { Log } from '../driver/telemetry/hooks.js';
-import { type Logger, logOf } from '../driver/telemetry/logger.js';
-import { systemClock } from '../driver/time/clock.js';
+import type { Log } from '../driver/telemetry/hooks.ts';
+import { type Logger, logOf } from '../driver/telemetry/logger.ts';
+import { systemClock } from '../driver/time/clock.ts';
 import {
   BATCH_CONTENT_TYPE,
   BATCH_VERSION,
   decodeBatch,
   MAX_BATCH_BODY_BYTES,
   VERSION_HEADER,
-} from './batch-format.js';
-import { batchResponse } from './batch-response.js';
-import { readAtMost } from './body.js';
-import { RECENTLY_USED_MS } from './connection-pool.js';
-import { CredentialMonitor } from './credential-monitor.js';
-import type { ClientCredentials, Renewable } from './credentials.js';
-import { type ClientHandlerOptions, HANDLER_OPTION_NAMES, handlerOf, type NodeForClients } from './handler.js';
-import { CONTENT_TYPE } from './http-response.js';
-import { nodeModule } from './runtime.js';
-import { encodeReply, HEAD_BYTES } from './wire-format.js';
+} from './batch-format.ts';
+import { batchResponse } from './batch-response.ts';
+import { readAtMost } from './body.ts';
+import { RECENTLY_USED_MS } from './connection-pool.ts';
+import { CredentialMonitor } from './credential-monitor.ts';
+import type { ClientCredentials, Renewable } from './credentials.ts';
+import { type ClientHandlerOptions, HANDLER_OPTION_NAMES, handlerOf, type NodeForClients } from './handler.ts';
+import { CONTENT_TYPE } from './http-response.ts';
+import { nodeModule } from './runtime.ts';
+import { encodeReply, HEAD_BYTES } from './wire-format.ts';
 
 /** The HTTP request that `authorize` receives. */
 export interface ClientRequest {

@@ -5,13 +5,13 @@
  */
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkCredentials } from '@dsys/transport';
-import { batchingTransport } from './batching.js';
-import { connectionPool } from './connection-pool.js';
-import type { ClientCredentials } from './credentials.js';
-import { type ClientFetch, fetchTransport } from './fetch-transport.js';
-import { checkHeaders } from './headers.js';
-import { isNodeJs } from './runtime.js';
-import type { ClientTransport } from './transport.js';
+import { batchingTransport } from './batching.ts';
+import { connectionPool } from './connection-pool.ts';
+import type { ClientCredentials } from './credentials.ts';
+import { type ClientFetch, fetchTransport } from './fetch-transport.ts';
+import { checkHeaders } from './headers.ts';
+import { isNodeJs } from './runtime.ts';
+import type { ClientTransport } from './transport.ts';
 
 /** Options of {@link httpTransport}. */
 export interface HttpTransportOptions {

@@ -1,6 +1,6 @@
 import { hideProperties, maskArgument, outOfRange, wrongType } from '@dsys/codec';
-import type { RedirectRule } from './redirects.js';
-import type { Reply } from './wire-format.js';
+import type { RedirectRule } from './redirects.ts';
+import type { Reply } from './wire-format.ts';
 
 /** Maximum number of nodes that a client discovers through redirects. */
 const MAX_LEARNED = 100;

@@ -1,5 +1,5 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import type { ClientCredentials } from './credentials.js';
+import type { ClientCredentials } from './credentials.ts';
 
 /** The result of sending one request to one node. */
 export type AttemptResult =

@@ -1,14 +1,14 @@
 import type { NodeId } from '@dsys/transport';
-import type { Host } from '../executor/host.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { Peers } from './network/peers.js';
-import type { Sender } from './network/sender.js';
-import type { StalePeers } from './network/stale-peers.js';
-import type { Outstanding } from './requests/outstanding.js';
-import type { SnapshotChunks } from './snapshots/snapshot-chunks.js';
-import type { ApplyWorker } from './state-machine/apply-worker.js';
-import type { Flushes } from './storage/flushes.js';
-import type { Observer } from './telemetry/observer.js';
+import type { Host } from '../executor/host.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { Peers } from './network/peers.ts';
+import type { Sender } from './network/sender.ts';
+import type { StalePeers } from './network/stale-peers.ts';
+import type { Outstanding } from './requests/outstanding.ts';
+import type { SnapshotChunks } from './snapshots/snapshot-chunks.ts';
+import type { ApplyWorker } from './state-machine/apply-worker.ts';
+import type { Flushes } from './storage/flushes.ts';
+import type { Observer } from './telemetry/observer.ts';
 
 /** The components that perform an executor's side effects. */
 export interface HostParts<V extends ProtocolTypes> {

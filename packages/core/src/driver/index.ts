@@ -5,12 +5,12 @@
  *
  * @module
  */
-export type { StateMachine } from '../protocol/state-machine.js';
-export type { DriverLimits } from './configuration/limits.js';
-export type { DriverOptions } from './configuration/options.js';
-export { Driver } from './driver.js';
-export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './lifecycle/failure.js';
-export { clearSafetyMark } from './lifecycle/safety-mark.js';
+export type { StateMachine } from '../protocol/state-machine.ts';
+export type { DriverLimits } from './configuration/limits.ts';
+export type { DriverOptions } from './configuration/options.ts';
+export { Driver } from './driver.ts';
+export { type FailedPart, type Failure, NodeClosed, NodeFailed, type TimedInput } from './lifecycle/failure.ts';
+export { clearSafetyMark } from './lifecycle/safety-mark.ts';
 export {
   AlreadyInitialized,
   type LogNodeOptions,
@@ -19,7 +19,7 @@ export {
   type StartOptions,
   startDriver,
   startLogDriver,
-} from './lifecycle/startup.js';
+} from './lifecycle/startup.ts';
 export {
   LogNode,
   type LogNodeEvents,
@@ -28,16 +28,16 @@ export {
   type ProposeOptions,
   type ProposeResult,
   type ReadResult,
-} from './log-node.js';
-export type { FrameAuthenticator } from './network/authenticator.js';
-export type { FrameFault } from './network/frames.js';
-export { ProtocolNode, type ProtocolNodeParts } from './node.js';
-export type { Busy, CallOptions, InputOptions, Lag } from './requests/admission.js';
-export { type BackupParts, backUpLog, type LogBackup } from './snapshots/backup.js';
-export type { RescueResult, RescueSource } from './snapshots/rescue-backup.js';
-export type { DriverEvents } from './telemetry/events.js';
-export type { Health, HealthCode, HealthReason, HealthWarning } from './telemetry/health.js';
-export type { Log, LogField, LogLevel, Trace, TraceStep } from './telemetry/hooks.js';
+} from './log-node.ts';
+export type { FrameAuthenticator } from './network/authenticator.ts';
+export type { FrameFault } from './network/frames.ts';
+export { ProtocolNode, type ProtocolNodeParts } from './node.ts';
+export type { Busy, CallOptions, InputOptions, Lag } from './requests/admission.ts';
+export { type BackupParts, backUpLog, type LogBackup } from './snapshots/backup.ts';
+export type { RescueResult, RescueSource } from './snapshots/rescue-backup.ts';
+export type { DriverEvents } from './telemetry/events.ts';
+export type { Health, HealthCode, HealthReason, HealthWarning } from './telemetry/health.ts';
+export type { Log, LogField, LogLevel, Trace, TraceStep } from './telemetry/hooks.ts';
 export type {
   Attributes,
   Counts,
@@ -46,22 +46,22 @@ export type {
   Meter,
   Observable,
   ObservableResult,
-} from './telemetry/metrics.js';
-export type { DriverStatus } from './telemetry/status.js';
-export { type Clock, systemClock } from './time/clock.js';
-export { ManualClock } from './time/manual-clock.js';
+} from './telemetry/metrics.ts';
+export type { DriverStatus } from './telemetry/status.ts';
+export { type Clock, systemClock } from './time/clock.ts';
+export { ManualClock } from './time/manual-clock.ts';
 
 // Internal exports, which are not a stable API.
 
-export { heapLimitBytes } from './configuration/heap.js';
-export { defaultSnapshotAfterEntries } from './configuration/log-budget.js';
+export { heapLimitBytes } from './configuration/heap.ts';
+export { defaultSnapshotAfterEntries } from './configuration/log-budget.ts';
 export {
   CALL_OPTION_NAMES,
   callOptions,
   LOG_NODE_OPTION_NAMES,
   NODE_OPTION_NAMES,
-} from './configuration/option-names.js';
-export { hasSafetyMark } from './lifecycle/safety-mark.js';
+} from './configuration/option-names.ts';
+export { hasSafetyMark } from './lifecycle/safety-mark.ts';
 export {
   maskConfiguration,
   maskedAddressProblem,
@@ -69,7 +69,7 @@ export {
   maskReport,
   unmaskMembers,
   unmaskTarget,
-} from './network/masked-addresses.js';
-export { stalePeersWarning } from './network/stale-peers.js';
-export type { LogView } from './storage/log-view.js';
-export { notCommittingReason } from './telemetry/not-committing.js';
+} from './network/masked-addresses.ts';
+export { stalePeersWarning } from './network/stale-peers.ts';
+export type { LogView } from './storage/log-view.ts';
+export { notCommittingReason } from './telemetry/not-committing.ts';

@@ -4,21 +4,21 @@
  */
 import { isUint8Array, resolveOptions } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Ref } from '../protocol/input.js';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import type { Applied } from '../protocol/output.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { StateMachine } from '../protocol/state-machine.js';
-import { ClientSession } from '../sessions/client-session.js';
-import { encodeCommand } from '../sessions/commands.js';
-import { answerOf, commandOf, openedSession, refuseUnreadable } from '../sessions/proposal.js';
-import { hasSessions } from '../sessions/with-sessions.js';
-import { CALL_OPTION_NAMES } from './configuration/option-names.js';
-import { PARTS_NAMES, ProtocolNode, type ProtocolNodeParts } from './node.js';
-import type { Busy, CallOptions } from './requests/admission.js';
-import { randomFirstSequence } from './requests/first-sequence.js';
-import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './snapshots/rescue-backup.js';
-import type { DriverEvents } from './telemetry/events.js';
+import type { Ref } from '../protocol/input.ts';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import type { Applied } from '../protocol/output.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { StateMachine } from '../protocol/state-machine.ts';
+import { ClientSession } from '../sessions/client-session.ts';
+import { encodeCommand } from '../sessions/commands.ts';
+import { answerOf, commandOf, openedSession, refuseUnreadable } from '../sessions/proposal.ts';
+import { hasSessions } from '../sessions/with-sessions.ts';
+import { CALL_OPTION_NAMES } from './configuration/option-names.ts';
+import { PARTS_NAMES, ProtocolNode, type ProtocolNodeParts } from './node.ts';
+import type { Busy, CallOptions } from './requests/admission.ts';
+import { randomFirstSequence } from './requests/first-sequence.ts';
+import { type RescueResult, type RescueSource, rescueBackup, rescueRemedy } from './snapshots/rescue-backup.ts';
+import type { DriverEvents } from './telemetry/events.ts';
 
 /** Options of {@link LogNode.propose}. */
 export interface ProposeOptions extends CallOptions {

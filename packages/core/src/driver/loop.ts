@@ -10,16 +10,16 @@
  * `docs/decisions/0012-the-driver.md` has the reasons for this, and for the driver's other choices.
  */
 import { assert } from '@dsys/codec';
-import type { Executor } from '../executor/executor.js';
-import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.js';
-import type { Command, Input } from '../protocol/input.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { LastInputs, type TimedInput } from './lifecycle/failure.js';
-import { bindContext } from './requests/async-context.js';
-import type { BatchSizer } from './state-machine/batch-sizer.js';
-import type { Clock } from './time/clock.js';
-import { Wake } from './time/deadline-timer.js';
-import { SuspendDetector } from './time/suspend-detector.js';
+import type { Executor } from '../executor/executor.ts';
+import { RECORD_OVERHEAD_BYTES } from '../executor/persist-queue.ts';
+import type { Command, Input } from '../protocol/input.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import { LastInputs, type TimedInput } from './lifecycle/failure.ts';
+import { bindContext } from './requests/async-context.ts';
+import type { BatchSizer } from './state-machine/batch-sizer.ts';
+import type { Clock } from './time/clock.ts';
+import { Wake } from './time/deadline-timer.ts';
+import { SuspendDetector } from './time/suspend-detector.ts';
 
 /** Completed work: the input that the core will receive, and the call that notifies the executor. */
 export interface Completion<V extends ProtocolTypes> {

@@ -3,8 +3,8 @@
  * order. The state machine processes one item at a time, and consecutive entries are merged into one batch.
  */
 import { assert } from '@dsys/codec';
-import type { Ref } from '../protocol/input.js';
-import type { Entry } from '../protocol/output.js';
+import type { Ref } from '../protocol/input.ts';
+import type { Entry } from '../protocol/output.ts';
 
 /** One unit of work for the state machine: apply entries, install a snapshot, or take a snapshot. */
 export type ApplyWork =

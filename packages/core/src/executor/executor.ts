@@ -13,16 +13,16 @@
  */
 import { assert, outOfRange, resolveOptions, unreachable } from '@dsys/codec';
 import type { Appended, Position, SnapshotInfo } from '@dsys/wal';
-import type { CoreOf, Rename } from '../protocol/core.js';
-import type { Input } from '../protocol/input.js';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import type { Output } from '../protocol/output.js';
-import type { Protocol } from '../protocol/protocol.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { ApplyQueue, type ApplyWork } from './apply-queue.js';
-import type { ExecutorLimits, Host } from './host.js';
-import { PersistQueue } from './persist-queue.js';
-import { SnapshotPins } from './snapshot-pins.js';
+import type { CoreOf, Rename } from '../protocol/core.ts';
+import type { Input } from '../protocol/input.ts';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import type { Output } from '../protocol/output.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import { ApplyQueue, type ApplyWork } from './apply-queue.ts';
+import type { ExecutorLimits, Host } from './host.ts';
+import { PersistQueue } from './persist-queue.ts';
+import { SnapshotPins } from './snapshot-pins.ts';
 
 /** Options of {@link Executor}. */
 export interface ExecutorOptions<V extends ProtocolTypes> {

@@ -1,9 +1,9 @@
 import type { Lane, NodeId } from '@dsys/transport';
-import type { Input, Ref } from '../protocol/input.js';
-import type { Answer, Output, Peer, ReadSnapshot, WriteSnapshot } from '../protocol/output.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { ApplyWork } from './apply-queue.js';
-import type { Flush } from './persist-queue.js';
+import type { Input, Ref } from '../protocol/input.ts';
+import type { Answer, Output, Peer, ReadSnapshot, WriteSnapshot } from '../protocol/output.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { ApplyWork } from './apply-queue.ts';
+import type { Flush } from './persist-queue.ts';
 
 /**
  * The side effects that an {@link Executor} requests from its runtime. Each method starts the work and returns. None

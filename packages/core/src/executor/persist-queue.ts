@@ -4,8 +4,8 @@
  */
 import { assert } from '@dsys/codec';
 import type { Appended, Position } from '@dsys/wal';
-import type { Persist } from '../protocol/output.js';
-import { StorageOutOfOrder } from './storage-out-of-order.js';
+import type { Persist } from '../protocol/output.ts';
+import { StorageOutOfOrder } from './storage-out-of-order.ts';
 
 /** The arguments of one storage call: `compact` if `compactTo` is set, and `append` otherwise. */
 export interface Flush {

@@ -1,5 +1,5 @@
 import { checked, nested, type Plain, string } from '@dsys/codec/schema';
-import { type Identity, readIdentity, writeIdentity } from '../protocol/identity.js';
+import { type Identity, readIdentity, writeIdentity } from '../protocol/identity.ts';
 
 /**
  * The codec of one release. It reads all format versions up to `highest`, and encodes each message and record in the

@@ -15,7 +15,7 @@
  */
 import { isUint8Array } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Rename } from '../protocol/core.js';
+import type { Rename } from '../protocol/core.ts';
 
 /** The point of view of a fingerprint. */
 export interface Context {

@@ -5,7 +5,7 @@
  * @internal
  * @module
  */
-export { type Codec, IDENTITY, snapshotNameField } from './codec.js';
-export { ignoringNextVersion, mockNextCodec } from './mock-upgrade.js';
-export { checkRecords, type LogFormat, readLog } from './replay.js';
-export { commonVersion, FIRST_VERSION, stampOutputs } from './versions.js';
+export { type Codec, IDENTITY, snapshotNameField } from './codec.ts';
+export { ignoringNextVersion, mockNextCodec } from './mock-upgrade.ts';
+export { checkRecords, type LogFormat, readLog } from './replay.ts';
+export { commonVersion, FIRST_VERSION, stampOutputs } from './versions.ts';

@@ -5,7 +5,7 @@
 import { ByteReader, isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { StoredRecord } from '@dsys/wal';
-import { IDENTITY } from './codec.js';
+import { IDENTITY } from './codec.ts';
 
 /** The name of a protocol, as in `Protocol.name`. */
 export type ProtocolName = 'raft' | 'paxos' | 'multi-paxos' | 'cas-paxos' | 'pbft' | 'quorum';

@@ -1,8 +1,8 @@
 /** The parts of a mock next release that all protocols share. `@dsys/codec/upgrade-testing` defines its format. */
 import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing';
-import type { Protocol } from '../protocol/protocol.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { Codec } from './codec.js';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { Codec } from './codec.ts';
 
 type Versioned = { readonly version?: number };
 

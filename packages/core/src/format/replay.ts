@@ -1,8 +1,8 @@
 /** The replay loop that all protocols share. What a record means is up to each protocol's `replay.ts`. */
 import { isDecodeError, wrongType } from '@dsys/codec';
 import type { Position, StoredRecord } from '@dsys/wal';
-import { WrongProtocolLog } from '../protocol/wrong-protocol-log.js';
-import { type ProtocolName, writerOf } from './log-writer.js';
+import { WrongProtocolLog } from '../protocol/wrong-protocol-log.ts';
+import { type ProtocolName, writerOf } from './log-writer.ts';
 
 /** The usual writer of each protocol's log, as errors name it. */
 const WRITERS: Readonly<Record<ProtocolName, string>> = {

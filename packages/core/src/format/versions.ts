@@ -4,8 +4,8 @@
  * its peers are, and which messages stay in version 1 so that a peer that has rolled back can respond to them.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Output } from '../protocol/output.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import type { Output } from '../protocol/output.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
 
 /** The version that every release reads, and the default for messages and records. */
 export const FIRST_VERSION = 1;

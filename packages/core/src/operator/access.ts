@@ -3,11 +3,11 @@
  * from unknown callers on other machines are refused. A browser never adds a token by itself. The probes are exempt.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import { createTokenCheck } from './bearer-token.js';
-import { type BrowserHeaders, isFromWebPage } from './cross-site.js';
-import { createHostCheck } from './host-check.js';
-import { type AdminRequest, problem, type Reply, routeNameOf } from './routes.js';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import { createTokenCheck } from './bearer-token.ts';
+import { type BrowserHeaders, isFromWebPage } from './cross-site.ts';
+import { createHostCheck } from './host-check.ts';
+import { type AdminRequest, problem, type Reply, routeNameOf } from './routes.ts';
 
 /** Options of `listenerFor` and `handlerFor`, and of each protocol's `operatorListener` and `operatorHandler`. */
 export interface AdminOptions {

@@ -7,8 +7,8 @@
  * @module
  */
 
-export { type AdminOptions, withAllowedHosts } from './access.js';
-export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.js';
+export { type AdminOptions, withAllowedHosts } from './access.ts';
+export { type IncomingRequest, listenerFor, type OutgoingReply } from './listener.ts';
 export {
   type AdminRequest,
   BadRequest,
@@ -21,15 +21,15 @@ export {
   type Reply,
   type Route,
   type Routes,
-} from './routes.js';
-export { handlerFor } from './web.js';
+} from './routes.ts';
+export { handlerFor } from './web.ts';
 
 // Internal exports, which are not a stable API.
 
 /** @internal */
-export { isFromWebPage } from './cross-site.js';
+export { isFromWebPage } from './cross-site.ts';
 /** @internal */
-export { createHostCheck } from './host-check.js';
-export { logRoutes } from './log-routes.js';
-export { metricsRoute } from './metrics-route.js';
-export { statusEnvelope } from './status-envelope.js';
+export { createHostCheck } from './host-check.ts';
+export { logRoutes } from './log-routes.ts';
+export { metricsRoute } from './metrics-route.ts';
+export { statusEnvelope } from './status-envelope.ts';

@@ -1,6 +1,6 @@
-import { type AdminOptions, configurable, createAccessCheck } from './access.js';
-import { isLoopbackAddress } from './host-check.js';
-import { checkRoutes, type Reply, type Routes, replyTo } from './routes.js';
+import { type AdminOptions, configurable, createAccessCheck } from './access.ts';
+import { isLoopbackAddress } from './host-check.ts';
+import { checkRoutes, type Reply, type Routes, replyTo } from './routes.ts';
 
 /** The part of `node:http`'s `IncomingMessage` that is used here. */
 export interface IncomingRequest extends AsyncIterable<Uint8Array> {

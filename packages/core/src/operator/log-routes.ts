@@ -22,8 +22,8 @@
  * A body with another field gets status 400. If the cluster rejects a request, the status is 409, 503 or 504, and
  * the body has the node's `outcome`.
  */
-import type { CallOptions } from '../driver/requests/admission.js';
-import { metricsRoute } from './metrics-route.js';
+import type { CallOptions } from '../driver/requests/admission.ts';
+import { metricsRoute } from './metrics-route.ts';
 import {
   BadRequest,
   backupReply,
@@ -33,7 +33,7 @@ import {
   type ProbedNode,
   probes,
   type Routes,
-} from './routes.js';
+} from './routes.ts';
 
 type Result = Promise<{ readonly outcome: string }>;
 

@@ -1,4 +1,4 @@
-import type { Routes } from './routes.js';
+import type { Routes } from './routes.ts';
 
 /**
  * Returns the route `metrics`, which serves a page in Prometheus's text format.

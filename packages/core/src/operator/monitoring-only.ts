@@ -1,6 +1,6 @@
 /** Limits the admin API of a member that has credentials but no admin token. Any local user could otherwise bypass them. */
-import type { IncomingRequest, OutgoingReply } from './listener.js';
-import { problem, routeNameOf } from './routes.js';
+import type { IncomingRequest, OutgoingReply } from './listener.ts';
+import { problem, routeNameOf } from './routes.ts';
 
 type Listener = (request: IncomingRequest, response: OutgoingReply) => void;
 

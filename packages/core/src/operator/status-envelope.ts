@@ -1,5 +1,5 @@
 import type { StorageStatus } from '@dsys/wal';
-import type { DriverStatus } from '../driver/telemetry/status.js';
+import type { DriverStatus } from '../driver/telemetry/status.ts';
 
 /**
  * Builds the response to `GET status`: a node's status with a type tag and its health, and with summaries in place of

@@ -1,6 +1,6 @@
 import { outOfRange } from '@dsys/codec';
-import { type AdminOptions, configurable, createAccessCheck } from './access.js';
-import { checkRoutes, type Routes, replyTo } from './routes.js';
+import { type AdminOptions, configurable, createAccessCheck } from './access.ts';
+import { checkRoutes, type Routes, replyTo } from './routes.ts';
 
 /** The web-standard globals that the handler uses. */
 interface Globals {

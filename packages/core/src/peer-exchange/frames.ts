@@ -19,7 +19,7 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import type { LoggedMember, LogPosition } from '../protocol/core.js';
+import type { LoggedMember, LogPosition } from '../protocol/core.ts';
 
 /** A request has the sender's last committed entry. The response has the members of later configurations. */
 export type ExchangeMessage =

@@ -21,9 +21,9 @@
  * `docs/decisions/0131-peer-exchange.md` has the reasons and the rejected alternatives.
  */
 import type { NodeId } from '@dsys/transport';
-import type { LoggedMember, LogPosition, MembershipView, Rename } from '../protocol/core.js';
-import type { Peer } from '../protocol/output.js';
-import { decodeExchangeFrame, encodeExchangeFrame, isExchangeFrame, MAX_MEMBERS } from './frames.js';
+import type { LoggedMember, LogPosition, MembershipView, Rename } from '../protocol/core.ts';
+import type { Peer } from '../protocol/output.ts';
+import { decodeExchangeFrame, encodeExchangeFrame, isExchangeFrame, MAX_MEMBERS } from './frames.ts';
 
 /** Time without a leader before the first request, and between requests. An ordinary election is shorter. */
 const INTERVAL_MS = 1_000;

@@ -1,6 +1,6 @@
 /** Adapts a state machine whose snapshot is one buffer to the streams that a node reads and writes. */
 import { isUint8Array, joinBytes, wrongType } from '@dsys/codec';
-import type { StateMachine } from './state-machine.js';
+import type { StateMachine } from './state-machine.ts';
 
 /** A node checksums each chunk without a pause, and yields to the event loop between chunks. */
 const CHUNK_BYTES = 65_536;

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
-import type { Input } from './input.js';
-import type { Output, Peer } from './output.js';
-import type { ProtocolTypes } from './protocol-types.js';
+import type { Input } from './input.ts';
+import type { Output, Peer } from './output.ts';
+import type { ProtocolTypes } from './protocol-types.ts';
 
 /**
  * The deterministic state machine of one protocol node.

@@ -9,8 +9,8 @@
  */
 import { wrongType } from '@dsys/codec';
 import type { StoredRecord } from '@dsys/wal';
-import type { Protocol, Recovered, Recovery } from './protocol.js';
-import type { ProtocolTypes } from './protocol-types.js';
+import type { Protocol, Recovered, Recovery } from './protocol.ts';
+import type { ProtocolTypes } from './protocol-types.ts';
 
 /**
  * A recovery in progress. It yields after each unit of work, and returns a function that takes the start time and

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
 import type { Position, SnapshotInfo } from '@dsys/wal';
-import type { Entry } from './output.js';
-import type { ProtocolTypes } from './protocol-types.js';
+import type { Entry } from './output.ts';
+import type { ProtocolTypes } from './protocol-types.ts';
 
 /**
  * A request ID, which matches a response to its request. The driver assigns refs, starting at 1 after each start. A

@@ -1,7 +1,7 @@
 import type { Lane, NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { Ref } from './input.js';
-import type { ProtocolTypes } from './protocol-types.js';
+import type { Ref } from './input.ts';
+import type { ProtocolTypes } from './protocol-types.ts';
 
 /**
  * A committed command and its position in the log. It is immutable. Protocols add their own fields, such as a term or

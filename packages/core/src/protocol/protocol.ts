@@ -1,8 +1,8 @@
 import type { NodeId } from '@dsys/transport';
 import type { Position, StoredRecord } from '@dsys/wal';
-import type { CoreOf, Rename } from './core.js';
-import type { Output } from './output.js';
-import type { ProtocolTypes } from './protocol-types.js';
+import type { CoreOf, Rename } from './core.ts';
+import type { Output } from './output.ts';
+import type { ProtocolTypes } from './protocol-types.ts';
 
 /** The information that `recover` receives in addition to the log records. */
 export interface Recovery {

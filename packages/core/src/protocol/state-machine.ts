@@ -1,4 +1,4 @@
-import type { Entry } from './output.js';
+import type { Entry } from './output.ts';
 
 /**
  * The application's replicated state machine. It must be deterministic, with no clock or randomness, so that all

@@ -1,4 +1,4 @@
-import type { Rename } from './core.js';
+import type { Rename } from './core.ts';
 
 /**
  * The interface of a system that can be explored. A simulation picks its actions at random, a model checker tries all

@@ -9,8 +9,8 @@
  */
 import { ByteReader, type ByteWriter, writerPool, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { PAYLOAD_KIND } from './log-format.js';
-import { PAYLOAD } from './wire-format.js';
+import { PAYLOAD_KIND } from './log-format.ts';
+import { PAYLOAD } from './wire-format.ts';
 
 export const MAX_BATCH_CALLS = 64;
 /** Larger entries would save little, because their cost is in their bytes. */

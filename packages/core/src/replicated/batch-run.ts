@@ -1,5 +1,5 @@
 /** Applies the calls of one batch in order, in as many time slices as they need. */
-import { decodeBatch, encodeBatchResults, MAX_BATCH_RESULT_BYTES } from './batch-format.js';
+import { decodeBatch, encodeBatchResults, MAX_BATCH_RESULT_BYTES } from './batch-format.ts';
 
 /** Decides when a batch yields to the event loop. */
 interface BatchSlicer {

@@ -1,5 +1,5 @@
 /** The size limit of a call, and the error for exceeding it. */
-import { NotApplied } from './errors.js';
+import { NotApplied } from './errors.ts';
 
 export interface CallLimit {
   readonly maxBytes: number;

@@ -1,6 +1,6 @@
 import { resolveOptions } from '@dsys/codec';
-import { DEFINITION_NAMES, handlersOf } from './definition.js';
-import type { Alarm, Commands, Migration, ServiceDefinition } from './types.js';
+import { DEFINITION_NAMES, handlersOf } from './definition.ts';
+import type { Alarm, Commands, Migration, ServiceDefinition } from './types.ts';
 
 /**
  * Returns a service's definition with inferred types. Use it to share one definition between members, clients and tests.

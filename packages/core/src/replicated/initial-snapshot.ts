@@ -1,5 +1,5 @@
-import type { StateMachine } from '../protocol/state-machine.js';
-import { ServiceMachine } from './service-machine.js';
+import type { StateMachine } from '../protocol/state-machine.ts';
+import { ServiceMachine } from './service-machine.ts';
 
 /**
  * Returns the snapshot of a service that has an application's state, but no cluster ID, members or sessions yet. A

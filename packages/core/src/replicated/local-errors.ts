@@ -4,8 +4,8 @@
  * A stack trace differs between members, so it must not be part of a result's bytes. The thrown error is attached to the
  * array that holds those bytes instead. Any copy loses it, so it reaches neither a snapshot nor a remote client.
  */
-import type { CommandFailed } from './errors.js';
-import { maskThrownText } from './masked-errors.js';
+import type { CommandFailed } from './errors.ts';
+import { maskThrownText } from './masked-errors.ts';
 
 /** The errors of a result, by the position of their call in its batch. A single call has position 0. */
 const errorsByResult = /* @__PURE__ */ new WeakMap<Uint8Array, readonly unknown[]>();

@@ -1,7 +1,7 @@
 /** Tells the log entries that run the application's code from those that do not, for tools that read a stopped member's log. */
-import { decodeCommand } from '../sessions/commands.js';
-import { decodeSystemCommand, HEADER_BYTES, isEntry, isLevelEntry, PAYLOAD_KIND } from './log-format.js';
-import type { SystemCommand } from './registry.js';
+import { decodeCommand } from '../sessions/commands.ts';
+import { decodeSystemCommand, HEADER_BYTES, isEntry, isLevelEntry, PAYLOAD_KIND } from './log-format.ts';
+import type { SystemCommand } from './registry.ts';
 
 /** The system commands that can run the application's `migrate`. */
 const MIGRATIONS: readonly SystemCommand['type'][] = ['migrate', 'reportDryRun', 'commitAttempt'];

@@ -3,7 +3,7 @@
  * replicated result, which must not change, so it is masked where the caller receives it.
  */
 import { maskMessage } from '@dsys/codec';
-import type { ThrownError } from './errors.js';
+import type { ThrownError } from './errors.ts';
 
 /** Masks the message or the stack trace of such an error. The text of an application's own error is left as it is. */
 export const maskThrownText = ({ name, code }: Omit<ThrownError, 'message'>, text: string): string =>

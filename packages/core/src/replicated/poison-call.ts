@@ -3,8 +3,8 @@
  * so it runs again at each start. A member never skips it, because a faster or larger process may have finished and
  * acknowledged it. For the same reason, the remedy offers the steps that keep the call before the one that discards it.
  */
-import { withRemedy } from '../executor/failure-marks.js';
-import { messageOf } from './errors.js';
+import { withRemedy } from '../executor/failure-marks.ts';
+import { messageOf } from './errors.ts';
 
 /** Identifies one run of an application's function. It is the same on all members, and in every replay. */
 export interface CallIdentity {

@@ -15,8 +15,8 @@
 import { assert } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
-import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL, unsupportedLevel } from './format-level.js';
-import { applyReleaseCommand, releasesAt, settleReleases } from './releases/activation.js';
+import { FIRST_FORMAT_LEVEL, FORMAT_LEVEL, unsupportedLevel } from './format-level.ts';
+import { applyReleaseCommand, releasesAt, settleReleases } from './releases/activation.ts';
 import {
   ATTEMPT_COMMANDS,
   type AttemptCommand,
@@ -24,9 +24,9 @@ import {
   MIGRATIONS,
   type Migrations,
   NO_MIGRATIONS,
-} from './releases/attempt-format.js';
-import { applyAttemptCommand, settleAttempt } from './releases/attempts.js';
-import { isReleaseCommand, RELEASE_COMMANDS, RELEASES, type ReleaseCommand, type Releases } from './releases/format.js';
+} from './releases/attempt-format.ts';
+import { applyAttemptCommand, settleAttempt } from './releases/attempts.ts';
+import { isReleaseCommand, RELEASE_COMMANDS, RELEASES, type ReleaseCommand, type Releases } from './releases/format.ts';
 import {
   applyRepairCommand,
   CHOSEN_REPAIR,
@@ -34,8 +34,8 @@ import {
   isRepairCommand,
   type RepairCommand,
   settleRepair,
-} from './repairs.js';
-import { ADDRESS, memberList, NAME, PAYLOAD, RANDOM_ID } from './wire-format.js';
+} from './repairs.ts';
+import { ADDRESS, memberList, NAME, PAYLOAD, RANDOM_ID } from './wire-format.ts';
 
 /** A command that a member implements, in the versions from 1 to `versions`. */
 export interface CommandSupport {

@@ -8,8 +8,8 @@
  */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
-import type { Registry } from './registry.js';
-import { NAME } from './wire-format.js';
+import type { Registry } from './registry.ts';
+import { NAME } from './wire-format.ts';
 
 /** The format level from which an operator can choose a state, and reports mark copies. */
 export const REPAIR_LEVEL = 6;

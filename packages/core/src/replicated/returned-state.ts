@@ -4,11 +4,11 @@
  */
 
 import { builtInClassOf } from '@dsys/codec';
-import { isObject } from '../values/cbor/format.js';
-import { contentsOf, hasContents } from '../values/contents.js';
-import { firstDifference } from '../values/difference.js';
-import { type Handler, type Handlers, mapFunctions } from './definition.js';
-import { draftOf, storedOf } from './transactions/draft.js';
+import { isObject } from '../values/cbor/format.ts';
+import { contentsOf, hasContents } from '../values/contents.ts';
+import { firstDifference } from '../values/difference.ts';
+import { type Handler, type Handlers, mapFunctions } from './definition.ts';
+import { draftOf, storedOf } from './transactions/draft.ts';
 
 export const RETURNED_STATE = 'returned-state';
 

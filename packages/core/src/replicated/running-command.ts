@@ -5,7 +5,7 @@
  * A command is synchronous, so no other code sees the replaced globals.
  */
 import { type Random, seededRandom, split, unit } from '@dsys/codec/random';
-import { withTemporalFollowingDate } from './temporal-now.js';
+import { withTemporalFollowingDate } from './temporal-now.ts';
 
 /** The replicated facts of one call. */
 export interface CallFacts {

@@ -8,7 +8,7 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import type { Registry } from './registry.js';
+import type { Registry } from './registry.ts';
 
 export const TICKET_BYTES = 16;
 export const NO_TICKET: Uint8Array = new Uint8Array(0);

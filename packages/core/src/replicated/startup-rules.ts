@@ -15,7 +15,7 @@
  *    earlier, so a second cluster cannot form while any of these disks survives.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Peer } from '../protocol/output.js';
+import type { Peer } from '../protocol/output.ts';
 
 /** An initial member, and the disk that may vote as its first incarnation. */
 export interface InitialMember extends Peer {

@@ -8,13 +8,13 @@
  *
  * A trial that passes proves nothing. Digests and state checks remain the defence against what it misses (decision 86).
  */
-import { type CommandRunner, Context } from './command-runner.js';
-import { type Handler, type Handlers, handlersFor } from './definition.js';
-import { NO_WRITES } from './digest.js';
-import { NotApplied } from './errors.js';
-import { decodeCall } from './log-format.js';
-import { describeCommand } from './releases/versions.js';
-import type { ServiceMachine } from './service-machine.js';
+import { type CommandRunner, Context } from './command-runner.ts';
+import { type Handler, type Handlers, handlersFor } from './definition.ts';
+import { NO_WRITES } from './digest.ts';
+import { NotApplied } from './errors.ts';
+import { decodeCall } from './log-format.ts';
+import { describeCommand } from './releases/versions.ts';
+import type { ServiceMachine } from './service-machine.ts';
 
 /** A command's trials end after this many have written something. */
 const MAX_WRITING_TRIALS = 3;

@@ -6,9 +6,9 @@
  */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
-import type { Peer } from '../protocol/output.js';
-import { TICKET_BYTES } from './session-ticket.js';
-import type { InitialMember, StartupStatus } from './startup-rules.js';
+import type { Peer } from '../protocol/output.ts';
+import { TICKET_BYTES } from './session-ticket.ts';
+import type { InitialMember, StartupStatus } from './startup-rules.ts';
 
 export const MAX_MEMBERS = 100;
 /** Maximum size of a command, query or result, in bytes. */

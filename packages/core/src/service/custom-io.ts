@@ -11,11 +11,11 @@ import {
   type WatchedTransport,
 } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { StartupFailed } from '../replicated/errors.js';
-import { MAX_MEMBERS } from '../replicated/wire-format.js';
-import { onAbort } from './deadline.js';
-import { checkSignal } from './options.js';
-import type { MemberOptions } from './types.js';
+import { StartupFailed } from '../replicated/errors.ts';
+import { MAX_MEMBERS } from '../replicated/wire-format.ts';
+import { onAbort } from './deadline.ts';
+import { checkSignal } from './options.ts';
+import type { MemberOptions } from './types.ts';
 
 /** The network of a client: TCP, or a transport of your own. */
 export interface ClientIoOptions {

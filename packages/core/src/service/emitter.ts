@@ -1,5 +1,5 @@
 import { Listeners, oncePerListener, outOfRange } from '@dsys/codec';
-import { bindContext } from '../driver/requests/async-context.js';
+import { bindContext } from '../driver/requests/async-context.ts';
 
 /** Delivers a member's events in microtasks, so that a listener that throws cannot interrupt `apply`. */
 export class Emitter<Events> {

@@ -1,6 +1,6 @@
 /** Checks the names in `nodeOptions`. The node would check them only after the member has joined its cluster. */
 import { outOfRange, resolveOptions } from '@dsys/codec';
-import type { ServiceNode, ServiceProtocol } from './protocol.js';
+import type { ServiceNode, ServiceProtocol } from './protocol.ts';
 
 /** The node's options that are no tuning options, and the service's own option that determines each, if there is one. */
 const SET_BY_SERVICE: ReadonlyMap<string, string | null> = /* @__PURE__ */ new Map([

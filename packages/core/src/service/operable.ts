@@ -1,9 +1,9 @@
 /** The methods and options through which members and clients are operated. */
-import type { Renewable } from '../clients/credentials.js';
-import type { ServiceHealth } from '../driver/telemetry/health.js';
-import type { Log } from '../driver/telemetry/hooks.js';
-import type { Logger } from '../driver/telemetry/logger.js';
-import type { Meter } from '../driver/telemetry/metrics.js';
+import type { Renewable } from '../clients/credentials.ts';
+import type { ServiceHealth } from '../driver/telemetry/health.ts';
+import type { Log } from '../driver/telemetry/hooks.ts';
+import type { Logger } from '../driver/telemetry/logger.ts';
+import type { Meter } from '../driver/telemetry/metrics.ts';
 
 /** The methods with which a remote client is monitored. */
 export interface MonitoredClient extends Renewable {

@@ -1,5 +1,5 @@
-import { electionRangeOf } from '../algorithms/timeout-backoff.js';
-import type { Settings } from './options.js';
+import { electionRangeOf } from '../algorithms/timeout-backoff.ts';
+import type { Settings } from './options.ts';
 
 /** The default of the TCP transport's timeouts. No protocol's default election timeout is longer. */
 const MIN_MS = 2_000;

@@ -2,12 +2,12 @@
 import { outOfRange } from '@dsys/codec';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { CloseOptions, Storage } from '@dsys/wal';
-import type { CallOptions } from '../driver/requests/admission.js';
-import type { RescueResult } from '../driver/snapshots/rescue-backup.js';
-import type { LogView } from '../driver/storage/log-view.js';
-import type { ServiceHealth } from '../driver/telemetry/health.js';
-import type { Peer } from '../protocol/output.js';
-import type { StateMachine } from '../protocol/state-machine.js';
+import type { CallOptions } from '../driver/requests/admission.ts';
+import type { RescueResult } from '../driver/snapshots/rescue-backup.ts';
+import type { LogView } from '../driver/storage/log-view.ts';
+import type { ServiceHealth } from '../driver/telemetry/health.ts';
+import type { Peer } from '../protocol/output.ts';
+import type { StateMachine } from '../protocol/state-machine.ts';
 
 /** A member in a protocol's configuration. */
 export interface ConfiguredMember extends Peer {

@@ -1,10 +1,10 @@
 /** The outgoing TCP connections of a client. */
 import { type PortError, PortRequester } from '@dsys/transport/port';
 import type { Credentials } from '@dsys/transport/tcp';
-import { CredentialMonitor } from '../clients/credential-monitor.js';
-import type { Log } from '../driver/telemetry/hooks.js';
-import { type Requester, RequestFailed } from './cluster/network.js';
-import { checkAddress, type SecurityOptions, securityOf } from './tcp-options.js';
+import { CredentialMonitor } from '../clients/credential-monitor.ts';
+import type { Log } from '../driver/telemetry/hooks.ts';
+import { type Requester, RequestFailed } from './cluster/network.ts';
+import { checkAddress, type SecurityOptions, securityOf } from './tcp-options.ts';
 
 export interface Dialer {
   readonly network: Requester;

@@ -3,8 +3,8 @@ import { outOfRange, wrongType } from '@dsys/codec';
 import { checkCredentials, isLoopbackHost } from '@dsys/transport';
 import { parseAddress, type Security } from '@dsys/transport/port';
 import type { Credentials } from '@dsys/transport/tcp';
-import type { AdminOptions } from '../operator/index.js';
-import type { ClientTelemetryOptions, MemberOptions } from './types.js';
+import type { AdminOptions } from '../operator/index.ts';
+import type { ClientTelemetryOptions, MemberOptions } from './types.ts';
 
 /** How connections are authenticated and encrypted. One option is required unless all addresses are loopback. */
 export interface SecurityOptions {

@@ -4,9 +4,9 @@
  * @internal
  * @module
  */
-export { IO_OPTION_NAMES, startWithIo } from './custom-io.js';
-export { noteFileIn } from './diagnostics/note-file.js';
-export { checkAddress, defaultListenAddress } from './tcp-options.js';
+export { IO_OPTION_NAMES, startWithIo } from './custom-io.ts';
+export { noteFileIn } from './diagnostics/note-file.ts';
+export { checkAddress, defaultListenAddress } from './tcp-options.ts';
 export {
   checkAdmin,
   HOST_OPTION_NAMES,
@@ -15,4 +15,4 @@ export {
   openHost,
   requiringToken,
   SUGGESTIONS,
-} from './tcp-start.js';
+} from './tcp-start.ts';

@@ -4,14 +4,14 @@
  *
  * @module
  */
-export type { ClientIoOptions, IoOptions, WithIo } from './custom-io.js';
-export type { AdminServerOptions, ConnectOptions, ReplicateOptions, SecurityOptions } from './tcp-options.js';
-export { connect } from './tcp-start.js';
-export type { Replay } from './testing/replay.js';
-export type { ReplayOptions } from './testing/replay-files.js';
+export type { ClientIoOptions, IoOptions, WithIo } from './custom-io.ts';
+export type { AdminServerOptions, ConnectOptions, ReplicateOptions, SecurityOptions } from './tcp-options.ts';
+export { connect } from './tcp-start.ts';
+export type { Replay } from './testing/replay.ts';
+export type { ReplayOptions } from './testing/replay-files.ts';
 
 // Internal exports, which are not a stable API.
 
-export { countCallEntries } from '../replicated/logged-calls.js';
-export { startOverTcp } from './tcp-start.js';
-export { replayFiles } from './testing/replay-files.js';
+export { countCallEntries } from '../replicated/logged-calls.ts';
+export { startOverTcp } from './tcp-start.ts';
+export { replayFiles } from './testing/replay-files.ts';

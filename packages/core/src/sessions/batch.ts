@@ -1,8 +1,8 @@
 /** Deduplicates a batch in two phases: select the entries to apply, then build the results once they are applied. */
 import { assert } from '@dsys/codec';
-import type { Entry } from '../protocol/output.js';
-import { encodeResult } from './results.js';
-import type { SessionTable, Verdict } from './table.js';
+import type { Entry } from '../protocol/output.ts';
+import { encodeResult } from './results.ts';
+import type { SessionTable, Verdict } from './table.ts';
 
 /** A batch of entries, after the session table has classified each one. */
 export interface Batch {

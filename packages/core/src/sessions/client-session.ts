@@ -1,5 +1,5 @@
 import { checkBytes, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { encodeCommand } from './commands.js';
+import { encodeCommand } from './commands.ts';
 
 /** Options of {@link ClientSession}. */
 export interface ClientSessionOptions {

@@ -7,9 +7,9 @@
  *
  * @module
  */
-export { ClientSession, type ClientSessionOptions } from './client-session.js';
-export { decodeCommand, encodeCommand, type SessionCommand } from './commands.js';
-export { decodeResult, encodeResult, type SessionResult } from './results.js';
-export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.js';
-export { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
-export { hasSessions, type SessionOptions, withSessions } from './with-sessions.js';
+export { ClientSession, type ClientSessionOptions } from './client-session.ts';
+export { decodeCommand, encodeCommand, type SessionCommand } from './commands.ts';
+export { decodeResult, encodeResult, type SessionResult } from './results.ts';
+export { type SessionMachine, type SynchronousMachine, sessionMachine } from './session-machine.ts';
+export { prependSessionTable, readSessionTable } from './snapshot-prefix.ts';
+export { hasSessions, type SessionOptions, withSessions } from './with-sessions.ts';

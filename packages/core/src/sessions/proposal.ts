@@ -1,8 +1,8 @@
 /** Session handling on the proposing node: validates a command before it enters the log, and unwraps its result. */
 import { isUint8Array, wrongType } from '@dsys/codec';
-import type { ClientSession } from './client-session.js';
-import { decodeCommand, encodeCommand } from './commands.js';
-import { decodeResult } from './results.js';
+import type { ClientSession } from './client-session.ts';
+import { decodeCommand, encodeCommand } from './commands.ts';
+import { decodeResult } from './results.ts';
 
 /**
  * Returns a session command's sequence number and the bytes to propose, with `firstUnanswered` brought up to date.

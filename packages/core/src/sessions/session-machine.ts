@@ -1,10 +1,10 @@
 /** Sessions for the synchronous, cloneable state machines that `@dsys/sim` runs. */
 import { wrongType } from '@dsys/codec';
-import type { Entry } from '../protocol/output.js';
-import { classifyAll, resultsOf } from './batch.js';
-import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.js';
-import { SessionTable } from './table.js';
-import { type SessionOptions, sessionSettings } from './with-sessions.js';
+import type { Entry } from '../protocol/output.ts';
+import { classifyAll, resultsOf } from './batch.ts';
+import { frameTable, HEAD_BYTES, tableBytes } from './snapshot-prefix.ts';
+import { SessionTable } from './table.ts';
+import { type SessionOptions, sessionSettings } from './with-sessions.ts';
 
 /** A state machine for simulation. It matches `Machine` from `@dsys/sim`. */
 export interface SynchronousMachine {

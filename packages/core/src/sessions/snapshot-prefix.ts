@@ -4,7 +4,7 @@
  *     e4 73 73 74 │ version 1 │ length of the table, u32 little-endian │ table │ the state machine's own bytes
  */
 import { DecodeError, isUint8Array, joinBytes, wrongType } from '@dsys/codec';
-import { MAX_TABLE_BYTES } from './table.js';
+import { MAX_TABLE_BYTES } from './table.ts';
 
 const HEAD = [0xe4, 0x73, 0x73, 0x74, 1] as const;
 export const HEAD_BYTES = 9;

@@ -22,9 +22,9 @@ import {
   writeBytes,
   writeVarint,
 } from '@dsys/codec';
-import type { Entry } from '../protocol/output.js';
-import { decodeCommand, type SessionCommand } from './commands.js';
-import { encodeResult } from './results.js';
+import type { Entry } from '../protocol/output.ts';
+import { decodeCommand, type SessionCommand } from './commands.ts';
+import { encodeResult } from './results.ts';
 
 /** Settings that must be equal on all nodes for the lifetime of the log, or replicas would diverge. */
 export interface SessionSettings {

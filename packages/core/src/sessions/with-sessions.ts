@@ -11,12 +11,12 @@
  * `docs/decisions/0020-raft-bytes-and-sessions.md` has the reasons for keeping sessions outside the core.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import type { Entry } from '../protocol/output.js';
-import type { StateMachine } from '../protocol/state-machine.js';
-import { classifyAll, resultsOf } from './batch.js';
-import { prependSessionTable, readSessionTable } from './snapshot-prefix.js';
-import { type SessionSettings, SessionTable } from './table.js';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import type { Entry } from '../protocol/output.ts';
+import type { StateMachine } from '../protocol/state-machine.ts';
+import { classifyAll, resultsOf } from './batch.ts';
+import { prependSessionTable, readSessionTable } from './snapshot-prefix.ts';
+import { type SessionSettings, SessionTable } from './table.ts';
 
 /**
  * Options of {@link withSessions}. They must be the same on all nodes for the lifetime of the log. A snapshot that was

@@ -1,8 +1,8 @@
 /** Makes a service read-only, so that an export is an exact copy. */
-import type { Deadline } from '../service/deadline.js';
-import { callShard, type Links, readSummaries, shardNumbers, totalKeys } from './links.js';
-import { untilAll } from './maintenance.js';
-import type { KeyCount } from './types.js';
+import type { Deadline } from '../service/deadline.ts';
+import { callShard, type Links, readSummaries, shardNumbers, totalKeys } from './links.ts';
+import { untilAll } from './maintenance.ts';
+import type { KeyCount } from './types.ts';
 
 /** No transaction commits once all shards are frozen. The values are final when those that had committed have finished. */
 export async function freeze(links: Links, deadline: Deadline): Promise<KeyCount> {

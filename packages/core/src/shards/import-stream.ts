@@ -1,10 +1,10 @@
 /** Sends one shard's entries of an import in batches, and skips those that an earlier attempt has stored. */
 import { xxh32 } from '@dsys/codec';
-import { NotApplied } from '../replicated/errors.js';
-import type { ImportRefusal, ImportStart } from '../replicated/shards/import.js';
-import type { KeyValue } from '../replicated/shards/state.js';
-import type { Deadline } from '../service/deadline.js';
-import { callShard, type Links } from './links.js';
+import { NotApplied } from '../replicated/errors.ts';
+import type { ImportRefusal, ImportStart } from '../replicated/shards/import.ts';
+import type { KeyValue } from '../replicated/shards/state.ts';
+import type { Deadline } from '../service/deadline.ts';
+import { callShard, type Links } from './links.ts';
 
 /** A service, as one client reaches it. */
 export interface Endpoint {

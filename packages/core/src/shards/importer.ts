@@ -6,19 +6,19 @@
  * `docs/decisions/0103-shard-import.md` has the reasons.
  */
 import { resolveOptions, wrongType } from '@dsys/codec';
-import { NotApplied } from '../replicated/errors.js';
-import { integer } from '../replicated/integer.js';
-import { checkKeys, checkSize, MAX_VALUE_BYTES } from '../replicated/shards/limits.js';
-import { shardOf } from '../replicated/shards/store.js';
-import type { Summary } from '../replicated/shards/summary.js';
-import { type Deadline, interrupted } from '../service/deadline.js';
-import { isObject } from '../values/cbor/format.js';
-import { SHARD_FORMAT, shardFormat, type ValueFormat } from '../values/value-format.js';
-import { encodeValue } from '../values/values.js';
-import { accepted, checksumWith, type Endpoint, ImportStream, START_OVER } from './import-stream.js';
-import { callShard, type Links, readSummaries, totalKeys } from './links.js';
-import { untilAll } from './maintenance.js';
-import type { ImportOptions, ImportResult, Pages } from './types.js';
+import { NotApplied } from '../replicated/errors.ts';
+import { integer } from '../replicated/integer.ts';
+import { checkKeys, checkSize, MAX_VALUE_BYTES } from '../replicated/shards/limits.ts';
+import { shardOf } from '../replicated/shards/store.ts';
+import type { Summary } from '../replicated/shards/summary.ts';
+import { type Deadline, interrupted } from '../service/deadline.ts';
+import { isObject } from '../values/cbor/format.ts';
+import { SHARD_FORMAT, shardFormat, type ValueFormat } from '../values/value-format.ts';
+import { encodeValue } from '../values/values.ts';
+import { accepted, checksumWith, type Endpoint, ImportStream, START_OVER } from './import-stream.ts';
+import { callShard, type Links, readSummaries, totalKeys } from './links.ts';
+import { untilAll } from './maintenance.ts';
+import type { ImportOptions, ImportResult, Pages } from './types.ts';
 
 /** The service from which pages come. */
 interface Source extends Endpoint {

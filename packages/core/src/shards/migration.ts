@@ -13,15 +13,15 @@
  * before every shard has learned of an abort. Every step is safe to repeat, also for a deposed leader.
  */
 
-import type { HealthIssue } from '../driver/telemetry/health.js';
-import type { Registry } from '../replicated/registry.js';
-import type { Attempt } from '../replicated/releases/attempt-format.js';
-import { migrationStatus } from '../replicated/releases/attempts.js';
-import type { Summary } from '../replicated/shards/summary.js';
-import { deadlineIn, pause } from '../service/deadline.js';
-import type { AttemptLog } from '../service/releases/attempt-log.js';
-import { type Links, readSummary, shardNumbers } from './links.js';
-import { resolveLock } from './recovery.js';
+import type { HealthIssue } from '../driver/telemetry/health.ts';
+import type { Registry } from '../replicated/registry.ts';
+import type { Attempt } from '../replicated/releases/attempt-format.ts';
+import { migrationStatus } from '../replicated/releases/attempts.ts';
+import type { Summary } from '../replicated/shards/summary.ts';
+import { deadlineIn, pause } from '../service/deadline.ts';
+import type { AttemptLog } from '../service/releases/attempt-log.ts';
+import { type Links, readSummary, shardNumbers } from './links.ts';
+import { resolveLock } from './recovery.ts';
 
 const COORDINATOR = 0;
 const IDLE_POLL_MS = 250;

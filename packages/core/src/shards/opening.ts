@@ -1,9 +1,9 @@
 /** Opens a new or restored shard if its data matches that of the others. `restore-check.ts` and `origins.ts` have the rules. */
-import { originOf } from '../replicated/shards/origins.js';
-import { areConsistent } from '../replicated/shards/restore-check.js';
-import type { Summary } from '../replicated/shards/summary.js';
-import type { Deadline } from '../service/deadline.js';
-import { callShard, type Links, readSummaries, readSummary, shardNumbers } from './links.js';
+import { originOf } from '../replicated/shards/origins.ts';
+import { areConsistent } from '../replicated/shards/restore-check.ts';
+import type { Summary } from '../replicated/shards/summary.ts';
+import type { Deadline } from '../service/deadline.ts';
+import { callShard, type Links, readSummaries, readSummary, shardNumbers } from './links.ts';
 
 const differingFrom = (shard: number, all: readonly Summary[]): number[] =>
   all.filter((other) => !areConsistent(all[shard]!, other)).map(({ status }) => status.shard);

@@ -2,8 +2,8 @@
  * Lets a client's calls that are blocked on one key of their home share the polling. They take no lock on that key, so
  * all of them can proceed once one does.
  */
-import type { Clock } from '../driver/time/clock.js';
-import { type Deadline, onAbort } from '../service/deadline.js';
+import type { Clock } from '../driver/time/clock.ts';
+import { type Deadline, onAbort } from '../service/deadline.ts';
 
 /** The poller may have stalled, or wait for another of its keys, so the others also check for themselves at this interval. */
 const RECHECK_MS = 1_000;

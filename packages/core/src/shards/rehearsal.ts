@@ -1,8 +1,8 @@
 /** Rehearses the upgrade of a sharded service, on two shards of three members. */
-import { isSharded, shardedHandlersOf } from '../replicated/shards/definition.js';
-import { initialIgnored, isInitialEdited } from '../replicated/shards/initial-value.js';
-import type { ServiceNode, ServiceProtocol } from '../service/protocol.js';
-import { CallRecorder } from '../service/testing/call-recorder.js';
+import { isSharded, shardedHandlersOf } from '../replicated/shards/definition.ts';
+import { initialIgnored, isInitialEdited } from '../replicated/shards/initial-value.ts';
+import type { ServiceNode, ServiceProtocol } from '../service/protocol.ts';
+import { CallRecorder } from '../service/testing/call-recorder.ts';
 import {
   FOR_COMPARISON,
   type Rehearsal,
@@ -10,11 +10,11 @@ import {
   rehearsalSettingsOf,
   runRehearsal,
   runSteps,
-} from '../service/testing/rehearsal.js';
-import { warnAboutOldData } from '../service/testing/rehearsal-warnings.js';
-import type { DefinedService } from '../service/types.js';
-import { startShardedTestCluster } from './test-cluster.js';
-import type { DefinedSharded, ShardedCalls } from './types.js';
+} from '../service/testing/rehearsal.ts';
+import { warnAboutOldData } from '../service/testing/rehearsal-warnings.ts';
+import type { DefinedService } from '../service/types.ts';
+import { startShardedTestCluster } from './test-cluster.ts';
+import type { DefinedSharded, ShardedCalls } from './types.ts';
 
 /** Options of `rehearseUpgrade` for a sharded service. */
 export interface ShardedRehearsalOptions<From extends DefinedSharded, To extends DefinedSharded>

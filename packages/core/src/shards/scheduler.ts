@@ -7,10 +7,10 @@
  * sorted order and before it holds any lock, which prevents deadlock. The window keeps a burst from taking more locks
  * than it can commit in time. Each set of shards has its own queues, so a shard that is down delays only its own calls.
  */
-import { NotApplied } from '../replicated/errors.js';
-import { type Admission, refuse, withoutStack } from '../service/client/admission.js';
-import { CallQueue } from '../service/client/call-queue.js';
-import type { Deadline } from '../service/deadline.js';
+import { NotApplied } from '../replicated/errors.ts';
+import { type Admission, refuse, withoutStack } from '../service/client/admission.ts';
+import { CallQueue } from '../service/client/call-queue.ts';
+import type { Deadline } from '../service/deadline.ts';
 
 /**
  * The calls in flight on one shard. Transactions divide as many among the other shards. Calls that start together take each

@@ -21,7 +21,7 @@ import {
   wrongType,
 } from '@dsys/codec';
 import { SnapshotDigest, type StoredRecord } from '@dsys/wal';
-import type { SnapshotHead } from './snapshot-head.js';
+import type { SnapshotHead } from './snapshot-head.ts';
 
 /** The protocol-specific parts of the backup format. */
 export interface BackupFormat<Head extends { readonly snapshot: SnapshotHead }> {

@@ -9,7 +9,7 @@
  */
 import { sha256 as sha256OfNoble } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
+import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.ts';
 
 /** An immutable incremental hash. `update` returns a new value, so a core that holds one can be cloned. */
 export interface Digest {

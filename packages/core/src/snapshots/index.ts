@@ -28,11 +28,11 @@
  *
  * @module
  */
-export { type BackupFile, type BackupFormat, type ErrorFactory, openBackupFile, sealBackupHead } from './backup.js';
-export { addCompactionPoint } from './compaction-points.js';
-export { continueDigest, type Digest, type Digester, sha256, startDigesting } from './digest.js';
-export { type KeepOptions, retentionIndex, type TrimmableLog } from './log-limits.js';
-export { encodeBackupPart, type PartsFormat, readParts } from './parts.js';
+export { type BackupFile, type BackupFormat, type ErrorFactory, openBackupFile, sealBackupHead } from './backup.ts';
+export { addCompactionPoint } from './compaction-points.ts';
+export { continueDigest, type Digest, type Digester, sha256, startDigesting } from './digest.ts';
+export { type KeepOptions, retentionIndex, type TrimmableLog } from './log-limits.ts';
+export { encodeBackupPart, type PartsFormat, readParts } from './parts.ts';
 export {
   abortReceiving,
   type Chunk,
@@ -41,8 +41,8 @@ export {
   type Receiving,
   type ReceivingOptions,
   receiveChunk,
-} from './receiving.js';
-export { appendAll, checkNewDisk } from './restore.js';
+} from './receiving.ts';
+export { appendAll, checkNewDisk } from './restore.ts';
 export {
   type CoverableLog,
   compactLog,
@@ -51,7 +51,7 @@ export {
   snapshotName,
   snapshotTaken,
   takeSnapshot,
-} from './retention.js';
+} from './retention.ts';
 export {
   chunkRead,
   continueSending,
@@ -61,11 +61,11 @@ export {
   type Sending,
   type SendingOptions,
   startSending,
-} from './sending.js';
-export type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
+} from './sending.ts';
+export type { SnapshotHead, SnapshotOutputs } from './snapshot-head.ts';
 
 // Internal exports, which are not a stable API.
 
-export { DEFAULT_SNAPSHOT_AFTER_ENTRIES, isSnapshotDue, responsivePeers, snapshotThreshold } from './log-limits.js';
-export { supersedesSnapshot } from './retention.js';
-export { isFailedRead, requestRewrite } from './rewrite.js';
+export { DEFAULT_SNAPSHOT_AFTER_ENTRIES, isSnapshotDue, responsivePeers, snapshotThreshold } from './log-limits.ts';
+export { supersedesSnapshot } from './retention.ts';
+export { isFailedRead, requestRewrite } from './rewrite.ts';

@@ -6,8 +6,8 @@
  *
  * `docs/decisions/0098-log-limits.md` has the reasons for each limit.
  */
-import type { PeerProgress } from './sending.js';
-import type { SnapshotHead } from './snapshot-head.js';
+import type { PeerProgress } from './sending.ts';
+import type { SnapshotHead } from './snapshot-head.ts';
 
 /** Approximate heap size of an entry in 64-bit V8: its object, its `Uint8Array` and its slots in the log's arrays. */
 export const ENTRY_HEAP_BYTES = 200;

@@ -22,7 +22,7 @@ import {
   writeVarint,
   wrongType,
 } from '@dsys/codec';
-import { atLeast, type ErrorFactory } from './backup.js';
+import { atLeast, type ErrorFactory } from './backup.ts';
 
 /** The protocol-specific parts of the multi-node backup format. */
 export interface PartsFormat {

@@ -4,8 +4,8 @@
  * checksum, and is rejected at the end.
  */
 import type { SnapshotInfo } from '@dsys/wal';
-import type { Digest } from './digest.js';
-import { isSameSnapshot, type SnapshotHead, type SnapshotOutputs } from './snapshot-head.js';
+import type { Digest } from './digest.ts';
+import { isSameSnapshot, type SnapshotHead, type SnapshotOutputs } from './snapshot-head.ts';
 
 /** An incoming snapshot transfer. It is replaced, never mutated. */
 export interface Receiving<S extends SnapshotHead = SnapshotHead> {

@@ -7,8 +7,8 @@
  * `log-limits.ts` decides when to take a snapshot, and which of the entries that it covers stay in memory.
  */
 import type { SnapshotInfo } from '@dsys/wal';
-import type { PeerProgress } from './sending.js';
-import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
+import type { PeerProgress } from './sending.ts';
+import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.ts';
 
 /** The state that a core needs in order to manage its snapshots. */
 export interface SnapshotState<S extends SnapshotHead = SnapshotHead> {

@@ -5,8 +5,8 @@
  * a protocol must compare names, not indexes, to decide whether the newest snapshot's record is durable. Otherwise it
  * would remove the old file while the log still names it.
  */
-import type { SnapshotState } from './retention.js';
-import { type ChunkRead, isValidChunk } from './sending.js';
+import type { SnapshotState } from './retention.ts';
+import { type ChunkRead, isValidChunk } from './sending.ts';
 
 const MIN_BACKOFF_MS = 1_000;
 /**

@@ -7,9 +7,9 @@
  * has acknowledged a later heartbeat, because until then it may be waiting in a queue.
  */
 import type { NodeId } from '@dsys/transport';
-import { maxTransferMs } from '../algorithms/slow-links.js';
-import { type ChunkSize, firstSize, sizeAfterAck, sizeAfterLoss } from './chunk-size.js';
-import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.js';
+import { maxTransferMs } from '../algorithms/slow-links.ts';
+import { type ChunkSize, firstSize, sizeAfterAck, sizeAfterLoss } from './chunk-size.ts';
+import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.ts';
 
 /** An outgoing snapshot transfer. It is replaced, never mutated. */
 export interface Sending<S extends SnapshotHead = SnapshotHead> {

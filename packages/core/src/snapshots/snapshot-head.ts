@@ -1,4 +1,4 @@
-import type { ReadSnapshot, RemoveSnapshot, TakeSnapshot, WriteSnapshot } from '../protocol/output.js';
+import type { ReadSnapshot, RemoveSnapshot, TakeSnapshot, WriteSnapshot } from '../protocol/output.ts';
 
 /** The metadata of a snapshot. Protocols add their own fields, such as the membership at its last entry. */
 export interface SnapshotHead {

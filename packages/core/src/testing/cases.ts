@@ -1,9 +1,9 @@
 import { outOfRange, wrongType } from '@dsys/codec';
-import { optionsOrIndex } from '../protocol/options-or-index.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { ProtocolLawBroken } from './conformance-error.js';
-import { PROPERTIES } from './properties.js';
-import type { ProtocolUnderTest } from './protocol-under-test.js';
+import { optionsOrIndex } from '../protocol/options-or-index.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import { ProtocolLawBroken } from './conformance-error.ts';
+import { PROPERTIES } from './properties.ts';
+import type { ProtocolUnderTest } from './protocol-under-test.ts';
 
 /** One conformance test. */
 export interface ProtocolCase {

@@ -1,4 +1,4 @@
-import { PropertyViolation } from './watch.js';
+import { PropertyViolation } from './watch.ts';
 
 /** The nondeterministic functions that a core must not call, grouped by the object that holds them. */
 const FORBIDDEN: readonly (readonly [holder: readonly string[], names: readonly string[]])[] = [

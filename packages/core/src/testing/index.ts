@@ -5,7 +5,7 @@
  *
  * @module
  */
-export { type ProtocolCase, type ProtocolCaseOptions, protocolCases } from './cases.js';
-export { ProtocolLawBroken } from './conformance-error.js';
-export { type Interception, intercept, unwrapCore } from './intercept.js';
-export type { ProtocolUnderTest } from './protocol-under-test.js';
+export { type ProtocolCase, type ProtocolCaseOptions, protocolCases } from './cases.ts';
+export { ProtocolLawBroken } from './conformance-error.ts';
+export { type Interception, intercept, unwrapCore } from './intercept.ts';
+export type { ProtocolUnderTest } from './protocol-under-test.ts';

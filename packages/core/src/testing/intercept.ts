@@ -1,9 +1,9 @@
 import { resolveOptions, wrongType } from '@dsys/codec';
-import type { CoreOf, MembershipView, Rename } from '../protocol/core.js';
-import type { Input } from '../protocol/input.js';
-import type { Output } from '../protocol/output.js';
-import type { Protocol } from '../protocol/protocol.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import type { CoreOf, MembershipView, Rename } from '../protocol/core.ts';
+import type { Input } from '../protocol/input.ts';
+import type { Output } from '../protocol/output.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
 
 /** Overrides for a core's methods. Each receives the original core. Methods without an override are unchanged. */
 export interface Interception<V extends ProtocolTypes, C extends CoreOf<V> = CoreOf<V>> {

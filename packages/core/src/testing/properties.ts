@@ -1,12 +1,12 @@
 import { isError } from '@dsys/codec';
 import { codecLaws } from '@dsys/codec/testing';
-import type { CoreOf } from '../protocol/core.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { withoutIo } from './forbid-io.js';
-import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { freeze, notPlain, serialize } from './serialize.js';
-import { Trial } from './trial.js';
-import { PropertyViolation, type Watch } from './watch.js';
+import type { CoreOf } from '../protocol/core.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import { withoutIo } from './forbid-io.ts';
+import type { ProtocolUnderTest } from './protocol-under-test.ts';
+import { freeze, notPlain, serialize } from './serialize.ts';
+import { Trial } from './trial.ts';
+import { PropertyViolation, type Watch } from './watch.ts';
 
 /** A property, and the function that checks it for one seed. */
 export interface Property {

@@ -1,8 +1,8 @@
 import type { Random } from '@dsys/codec/random';
 import type { NodeId } from '@dsys/transport';
-import type { Input, Ref } from '../protocol/input.js';
-import type { Protocol } from '../protocol/protocol.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
+import type { Input, Ref } from '../protocol/input.ts';
+import type { Protocol } from '../protocol/protocol.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
 
 /** A protocol, and what the conformance tests need in order to run it. */
 export interface ProtocolUnderTest<V extends ProtocolTypes> {

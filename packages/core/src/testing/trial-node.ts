@@ -1,17 +1,17 @@
 import { below, chance, nextUint32, type Random } from '@dsys/codec/random';
 import type { Lane, NodeId } from '@dsys/transport';
 import { MemoryDisk, SnapshotDigest, type SnapshotInfo } from '@dsys/wal';
-import type { ApplyWork } from '../executor/apply-queue.js';
-import { Executor } from '../executor/executor.js';
-import type { Host } from '../executor/host.js';
-import type { Flush } from '../executor/persist-queue.js';
-import type { Input, Ref } from '../protocol/input.js';
-import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../protocol/output.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import { Intercepted } from './intercept.js';
-import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { serialize } from './serialize.js';
-import { PropertyViolation, type TrialContext } from './watch.js';
+import type { ApplyWork } from '../executor/apply-queue.ts';
+import { Executor } from '../executor/executor.ts';
+import type { Host } from '../executor/host.ts';
+import type { Flush } from '../executor/persist-queue.ts';
+import type { Input, Ref } from '../protocol/input.ts';
+import type { Answer, Output, ReadSnapshot, WriteSnapshot } from '../protocol/output.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import { Intercepted } from './intercept.ts';
+import type { ProtocolUnderTest } from './protocol-under-test.ts';
+import { serialize } from './serialize.ts';
+import { PropertyViolation, type TrialContext } from './watch.ts';
 
 /**
  * One simulated node: a disk, snapshots and, while it runs, an executor and a state machine that records its entries.

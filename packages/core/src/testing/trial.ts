@@ -6,11 +6,11 @@
 import { InvariantViolation } from '@dsys/codec';
 import { below, between, chance, pick, type Random, seededRandom, split } from '@dsys/codec/random';
 import type { NodeId } from '@dsys/transport';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { ProtocolUnderTest } from './protocol-under-test.js';
-import { serialize } from './serialize.js';
-import { TrialNode } from './trial-node.js';
-import { PropertyViolation, type TrialContext, type Watch } from './watch.js';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { ProtocolUnderTest } from './protocol-under-test.ts';
+import { serialize } from './serialize.ts';
+import { TrialNode } from './trial-node.ts';
+import { PropertyViolation, type TrialContext, type Watch } from './watch.ts';
 
 /** A violated property and its details. */
 export interface Fault {

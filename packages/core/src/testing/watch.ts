@@ -1,12 +1,12 @@
 /** The hooks through which a property observes a trial, and the interface between a trial and its nodes. */
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import type { CoreOf } from '../protocol/core.js';
-import type { Input } from '../protocol/input.js';
-import type { Output } from '../protocol/output.js';
-import type { Recovered, Recovery } from '../protocol/protocol.js';
-import type { ProtocolTypes } from '../protocol/protocol-types.js';
-import type { ProtocolUnderTest } from './protocol-under-test.js';
+import type { CoreOf } from '../protocol/core.ts';
+import type { Input } from '../protocol/input.ts';
+import type { Output } from '../protocol/output.ts';
+import type { Recovered, Recovery } from '../protocol/protocol.ts';
+import type { ProtocolTypes } from '../protocol/protocol-types.ts';
+import type { ProtocolUnderTest } from './protocol-under-test.ts';
 
 /** The hooks of a property. `step` and `recover` intercept those calls, so they must also perform them. */
 export interface Watch<V extends ProtocolTypes> {

@@ -2,7 +2,7 @@
  * Bounds the registered types in the arguments of one call. A few bytes can describe a large structure, and every member
  * decodes a logged call again at each replay, so a call is decoded with these limits before it is proposed.
  */
-import type { RegisteredType, RegisteredTypes } from './value-format.js';
+import type { RegisteredType, RegisteredTypes } from './value-format.ts';
 
 /**
  * Returns types for decoding one call, whose `fromBytes` throws once `maxArgumentBytes` is used up.

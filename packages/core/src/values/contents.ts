@@ -1,6 +1,6 @@
 /** Detects changes to a value without copying or encoding it. */
 import { builtInClassOf } from '@dsys/codec';
-import { isObject } from './cbor/format.js';
+import { isObject } from './cbor/format.ts';
 
 /** Lists the keys and values that are reachable from an object. Returns null if there are too many, or a getter throws. */
 export function contentsOf(root: object, maxLength: number): unknown[] | null {

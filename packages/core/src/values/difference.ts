@@ -1,7 +1,7 @@
 /** Compares two values of a service. Their bytes would not do, because those also depend on which objects are shared. */
-import { areEqualBytes, isObject } from './cbor/format.js';
-import { temporalClassOf, temporalText } from './temporal.js';
-import { NO_TYPES, type RegisteredTypes, typeOf } from './value-format.js';
+import { areEqualBytes, isObject } from './cbor/format.ts';
+import { temporalClassOf, temporalText } from './temporal.ts';
+import { NO_TYPES, type RegisteredTypes, typeOf } from './value-format.ts';
 
 /** A path through linked records can have thousands of steps, so a longer one keeps only its two ends. */
 const MAX_PATH_LENGTH = 200;

@@ -4,7 +4,7 @@
  * the stack or hang, on every member and again after every restart.
  */
 import { isMap, isSet, isUint8Array } from '@dsys/codec';
-import { MAX_DEPTH } from './cbor/format.js';
+import { MAX_DEPTH } from './cbor/format.ts';
 
 /** Limit on the data that a traversal visits repeatedly, in approximate bytes. */
 const MAX_REPEATED_BYTES = 16 * 2 ** 20;

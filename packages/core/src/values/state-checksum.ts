@@ -5,7 +5,7 @@
  * Releases 0.1 and 0.2 hash the bits that each NaN happens to have, and its sign depends on how it was computed. To
  * compare with them, a member computes a checksum for every combination of signs.
  */
-import { type Digest, sha256 } from '../snapshots/digest.js';
+import { type Digest, sha256 } from '../snapshots/digest.ts';
 
 /** Each NaN doubles the cost of hashing. */
 const MAX_VARIANTS = 8;

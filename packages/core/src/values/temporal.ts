@@ -6,7 +6,7 @@
  * `toString()` would not do. It has the local time of a `ZonedDateTime`, and turns 1,500 milliseconds of a `Duration` into
  * 1.5 seconds.
  */
-import { malformed } from './cbor/reader.js';
+import { malformed } from './cbor/reader.ts';
 
 /** The format level from which arguments, results and states may have Temporal values. */
 export const TEMPORAL_LEVEL = 8;

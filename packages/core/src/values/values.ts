@@ -5,13 +5,13 @@
  *
  * These functions run without a pause. `state-serializer.ts` runs the same codec in time slices.
  */
-import { Decoder, type ValueCheck } from './cbor/decoder.js';
-import { Encoder } from './cbor/encoder.js';
-import { isObject } from './cbor/format.js';
-import { Scanner } from './cbor/scanner.js';
-import type { Source } from './cbor/walker.js';
-import { CborWriter } from './cbor/writer.js';
-import { fullFormat, type RegisteredTypes, type ValueFormat } from './value-format.js';
+import { Decoder, type ValueCheck } from './cbor/decoder.ts';
+import { Encoder } from './cbor/encoder.ts';
+import { isObject } from './cbor/format.ts';
+import { Scanner } from './cbor/scanner.ts';
+import type { Source } from './cbor/walker.ts';
+import { CborWriter } from './cbor/writer.ts';
+import { fullFormat, type RegisteredTypes, type ValueFormat } from './value-format.ts';
 
 /** The steps of a traversal between two checks of the size. Checking at every step would slow down all values. */
 const STEPS = 2 ** 12;

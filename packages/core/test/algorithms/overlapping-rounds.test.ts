@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { overlappingRoundAt } from '../../src/index.js';
+import { overlappingRoundAt } from '../../src/index.ts';
 
 const roundsAt = (...times: number[]) => times.map((since) => ({ since }));
 const NEVER = Number.POSITIVE_INFINITY;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Slabs } from '../../src/algorithms/slabs.js';
+import { Slabs } from '../../src/algorithms/slabs.ts';
 
 /** Returns slabs with one record per length. The owners start at 1, and each record is filled with its owner. */
 function filled(lengths) {

@@ -8,7 +8,7 @@ import {
   hasVotedInPromised,
   highestVotes,
   type Vote,
-} from '../../src/algorithms/synod.js';
+} from '../../src/algorithms/synod.ts';
 
 const ballot = (round: number, incarnation = 1, boot = 1, id = 'n1'): Ballot => ({ round, incarnation, boot, id });
 const vote = (round: number, value: string): Vote<string> => ({ ballot: ballot(round), value });

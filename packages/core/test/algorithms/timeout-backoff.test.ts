@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type DiskBackoffState, expireDiskBackoff, recordFlush } from '../../src/algorithms/timeout-backoff.js';
+import { type DiskBackoffState, expireDiskBackoff, recordFlush } from '../../src/algorithms/timeout-backoff.ts';
 
 /** A follower that had a slow flush, and then contact with its leader at time 0. */
 function backedOff(): DiskBackoffState {

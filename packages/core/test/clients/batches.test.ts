@@ -26,7 +26,7 @@ import {
   type Frame,
   frameDecoder,
   MAX_BATCH_BODY_BYTES,
-} from '../../src/clients/batch-format.js';
+} from '../../src/clients/batch-format.ts';
 
 const bytes = (value: string) => new TextEncoder().encode(value);
 const text = (value: Uint8Array) => new TextDecoder().decode(value);

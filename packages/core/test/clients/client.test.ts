@@ -20,7 +20,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { encodeResult, type SessionOptions, type SynchronousMachine, sessionMachine } from '@dsys/core/sessions';
 import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { bytes, text } from '../driver/puppet.js';
+import { bytes, text } from '../driver/puppet.ts';
 
 /** Three mock nodes that share one reliable log. Only requests and responses can be lost. */
 class Cluster {

@@ -2,8 +2,8 @@ import timers from 'node:timers';
 import { inspect } from 'node:util';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterEach, expect, test, vi } from 'vitest';
-import { CredentialMonitor } from '../../src/clients/credential-monitor.js';
-import { MetricSet } from '../../src/service/telemetry/metric-set.js';
+import { CredentialMonitor } from '../../src/clients/credential-monitor.ts';
+import { MetricSet } from '../../src/service/telemetry/metric-set.ts';
 
 const HOUR = 3_600_000;
 

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import { portOf } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { AttemptTimer } from '../../src/clients/attempt-timer.js';
-import { openClient } from '../../src/clients/client.js';
-import { CongestionWindow } from '../../src/clients/congestion-window.js';
-import { httpTransport } from '../../src/clients/http.js';
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
+import { AttemptTimer } from '../../src/clients/attempt-timer.ts';
+import { openClient } from '../../src/clients/client.ts';
+import { CongestionWindow } from '../../src/clients/congestion-window.ts';
+import { httpTransport } from '../../src/clients/http.ts';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
 
 describe('the congestion window', () => {
   const BYTES = 50_000;

@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { BackupStream } from '../../src/driver/snapshots/backup-stream.js';
+import { BackupStream } from '../../src/driver/snapshots/backup-stream.ts';
 
 async function heldBackup(ended = new Promise<void>(() => undefined)) {
   const clock = new ManualClock();

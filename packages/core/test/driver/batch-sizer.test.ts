@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { BatchSizer } from '../../src/driver/state-machine/batch-sizer.js';
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
-import { CallSlicer } from '../../src/driver/time/yield.js';
-import { ApplyQueue } from '../../src/executor/apply-queue.js';
+import { BatchSizer } from '../../src/driver/state-machine/batch-sizer.ts';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
+import { CallSlicer } from '../../src/driver/time/yield.ts';
+import { ApplyQueue } from '../../src/executor/apply-queue.ts';
 
 /** Returns the sizes of the next batches of an endless backlog. */
 function sizes(sizer: BatchSizer, batches: number, entryMs: number, fixedMs = 0): number[] {

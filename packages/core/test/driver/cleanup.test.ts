@@ -3,11 +3,11 @@ import { getEventListeners } from 'node:events';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { Shutdown } from '../../src/driver/lifecycle/shutdown.js';
-import { Peers } from '../../src/driver/network/peers.js';
-import { ApplyWorker } from '../../src/driver/state-machine/apply-worker.js';
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
-import { bytes, settled, stage } from './puppet.js';
+import { Shutdown } from '../../src/driver/lifecycle/shutdown.ts';
+import { Peers } from '../../src/driver/network/peers.ts';
+import { ApplyWorker } from '../../src/driver/state-machine/apply-worker.ts';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
+import { bytes, settled, stage } from './puppet.ts';
 
 const nextTurn = () => new Promise(setImmediate);
 

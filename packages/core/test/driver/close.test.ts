@@ -1,7 +1,7 @@
 import { memoryNetwork } from '@dsys/transport';
 import type { SnapshotStore } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { stage } from './puppet.js';
+import { stage } from './puppet.ts';
 
 describe('closing a node', () => {
   test('rejects an unknown option, and leaves the node running', async () => {

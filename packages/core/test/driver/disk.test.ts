@@ -1,6 +1,6 @@
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, type PuppetTypes, type Stage, settled, stage, text, uncaught } from './puppet.js';
+import { bytes, failuresOf, logged, type PuppetTypes, type Stage, settled, stage, text, uncaught } from './puppet.ts';
 
 const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs']) => {
   driver.tell({ type: 'do', outputs });

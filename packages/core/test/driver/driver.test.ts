@@ -3,7 +3,7 @@ import type { Transport } from '@dsys/transport';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, type PuppetTypes, type Stage, stage, text } from './puppet.js';
+import { bytes, failuresOf, logged, type PuppetTypes, type Stage, stage, text } from './puppet.ts';
 
 const perform = async ({ driver, clock }: Stage, outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs']) => {
   driver.tell({ type: 'do', outputs });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasHeapRoom, heapLimitBytes, usedHeapBytes } from '../../src/driver/configuration/heap.js';
+import { hasHeapRoom, heapLimitBytes, usedHeapBytes } from '../../src/driver/configuration/heap.ts';
 
 test('the heap has room up to 80 % of its limit', () => {
   const hasRoomUpTo = (share: number) => hasHeapRoom(() => share * heapLimitBytes()! - usedHeapBytes());

@@ -2,7 +2,7 @@ import { incrementalRecovery, type Protocol } from '@dsys/core';
 import { type Clock, ManualClock } from '@dsys/core/driver';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { bytes, Puppet, type PuppetTypes, stage } from './puppet.js';
+import { bytes, Puppet, type PuppetTypes, stage } from './puppet.ts';
 
 /** A protocol that recovers in ten steps of 4 ms each. `did` records the order of events. */
 function slow() {

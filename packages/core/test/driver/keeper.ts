@@ -3,7 +3,7 @@
  * `fault` option injects the typical bugs of such protocols.
  */
 import type { StoredRecord } from '@dsys/wal';
-import type { CoreOf, Entry, Input, Output, Protocol, Recovered, Recovery } from '../../src/index.js';
+import type { CoreOf, Entry, Input, Output, Protocol, Recovered, Recovery } from '../../src/index.ts';
 
 export interface KeeperTypes {
   options: { readonly fault: 'none' | 'removes too soon' | 'frees too much' };

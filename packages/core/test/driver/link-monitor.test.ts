@@ -1,9 +1,9 @@
 /** The election timeout is 400 ms. The core expects frames from n2 and n3, but not from n4, and x is not a peer. */
 import type { LinkActivityListener, Transport } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { LinkMonitor } from '../../src/driver/network/link-monitor.js';
-import { Wake } from '../../src/driver/time/deadline-timer.js';
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
+import { LinkMonitor } from '../../src/driver/network/link-monitor.ts';
+import { Wake } from '../../src/driver/time/deadline-timer.ts';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
 
 function setup({ reportsEveryRead = false, wasPaused = () => false } = {}) {
   const clock = new ManualClock();

@@ -13,8 +13,8 @@ import { ClientSession, withSessions } from '@dsys/core/sessions';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { type KeeperTypes, keeper } from './keeper.js';
-import { bytes } from './puppet.js';
+import { type KeeperTypes, keeper } from './keeper.ts';
+import { bytes } from './puppet.ts';
 
 const stateMachine = {
   apply: (entries: readonly { index: number }[]) => entries.map(({ index }) => bytes(`${index}`)),

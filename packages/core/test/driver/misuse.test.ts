@@ -1,6 +1,6 @@
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, settled, stage } from './puppet.js';
+import { bytes, failuresOf, logged, settled, stage } from './puppet.ts';
 
 describe('a caller’s mistake does not stop the node', () => {
   test.each([

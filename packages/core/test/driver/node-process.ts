@@ -2,7 +2,7 @@
 import { Driver } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { bytes, logged, Notebook, Puppet, type PuppetTypes } from './puppet.js';
+import { bytes, logged, Notebook, Puppet, type PuppetTypes } from './puppet.ts';
 
 const YEAR_MS = 365 * 24 * 3600 * 1000;
 

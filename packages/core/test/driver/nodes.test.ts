@@ -8,7 +8,7 @@ import { Bundles } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
 import { expect, test } from 'vitest';
-import { bytes, logged, Notebook, Puppet, type PuppetTypes, text } from './puppet.js';
+import { bytes, logged, Notebook, Puppet, type PuppetTypes, text } from './puppet.ts';
 
 const until = async (is: () => boolean): Promise<void> => {
   while (!is()) await new Promise((resolve) => setImmediate(resolve));

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, test } from 'vitest';
-import { Outstanding } from '../../src/driver/requests/outstanding.js';
+import { Outstanding } from '../../src/driver/requests/outstanding.ts';
 
 const APPLIED = { outcome: 'applied', index: 1, result: new Uint8Array(0) } as const;
 const newOutstanding = () =>

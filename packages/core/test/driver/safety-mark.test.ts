@@ -2,8 +2,8 @@ import { inspect } from 'node:util';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { clearSafetyMark, Driver, ManualClock, type NodeFailed } from '../../src/driver/index.js';
-import { contradictedHistory, SafetyViolation } from '../../src/index.js';
+import { clearSafetyMark, Driver, ManualClock, type NodeFailed } from '../../src/driver/index.ts';
+import { contradictedHistory, SafetyViolation } from '../../src/index.ts';
 
 const VIOLATION = new SafetyViolation('contradicted');
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Stage, stage } from './puppet.js';
+import { type Stage, stage } from './puppet.ts';
 
 /** Performs `count` flushes that take `ms` each. */
 async function flush({ driver, clock, storage }: Stage, count: number, ms: number): Promise<void> {

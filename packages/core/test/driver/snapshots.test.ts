@@ -1,7 +1,7 @@
 import type { Output, StateMachine } from '@dsys/core';
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { bytes, type PuppetTypes, stage } from './puppet.js';
+import { bytes, type PuppetTypes, stage } from './puppet.ts';
 
 const APPLY: Output<PuppetTypes> = { type: 'apply', index: 7, entries: [], refs: [] };
 const TAKE: Output<PuppetTypes> = { type: 'snapshot', index: 7, name: 'taken' };

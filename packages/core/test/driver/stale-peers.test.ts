@@ -1,10 +1,10 @@
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { Peers } from '../../src/driver/network/peers.js';
-import { StalePeers, usesPeerList } from '../../src/driver/network/stale-peers.js';
-import { encodeExchangeFrame } from '../../src/peer-exchange/frames.js';
-import { UnlistedPeers } from '../../src/service/cluster/unlisted-peers.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { Peers } from '../../src/driver/network/peers.ts';
+import { StalePeers, usesPeerList } from '../../src/driver/network/stale-peers.ts';
+import { encodeExchangeFrame } from '../../src/peer-exchange/frames.ts';
+import { UnlistedPeers } from '../../src/service/cluster/unlisted-peers.ts';
 
 function start() {
   const [clock, transport] = [new ManualClock(), memoryNetwork().join('a')];

@@ -1,7 +1,7 @@
 import type { Output, StateMachine } from '@dsys/core';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { bytes, failuresOf, logged, Notebook, type PuppetTypes, type Stage, settled, stage, text } from './puppet.js';
+import { bytes, failuresOf, logged, Notebook, type PuppetTypes, type Stage, settled, stage, text } from './puppet.ts';
 
 const perform = async ({ driver, clock }: Stage, outputs: readonly Output<PuppetTypes>[]) => {
   driver.tell({ type: 'do', outputs });

@@ -1,6 +1,6 @@
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { bytes, logged, settled, stage } from './puppet.js';
+import { bytes, logged, settled, stage } from './puppet.ts';
 
 /** A node with a proposal whose flush waits. `report` sets fields of the storage's status. */
 async function waitingForFlush() {

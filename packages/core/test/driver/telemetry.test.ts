@@ -8,7 +8,7 @@ import {
   PeriodicExportingMetricReader,
 } from '@opentelemetry/sdk-metrics';
 import { describe, expect, test } from 'vitest';
-import { bytes, logged, type PuppetTypes, stage, uncaught } from './puppet.js';
+import { bytes, logged, type PuppetTypes, stage, uncaught } from './puppet.ts';
 
 describe('metrics', () => {
   test('are exported through a real OpenTelemetry meter', async () => {

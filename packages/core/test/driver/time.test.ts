@@ -1,8 +1,8 @@
 import type { Output } from '@dsys/core';
 import { type Clock, ManualClock, systemClock } from '@dsys/core/driver';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { clockOf } from '../../src/driver/time/clock.js';
-import { bytes, logged, Puppet, type PuppetTypes, stage } from './puppet.js';
+import { clockOf } from '../../src/driver/time/clock.ts';
+import { bytes, logged, Puppet, type PuppetTypes, stage } from './puppet.ts';
 
 describe('the core receives timeout', () => {
   test('at its deadline, and not before', async () => {

@@ -1,7 +1,7 @@
 /** Transport warnings are reported, and both addresses of a peer are tried. */
 import { memoryNetwork, type Transport, type TransportWarning } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { type Stage, stage } from './puppet.js';
+import { type Stage, stage } from './puppet.ts';
 
 const lost = (peer: string, address: string): TransportWarning => ({
   kind: 'unreachable',

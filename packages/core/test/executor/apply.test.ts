@@ -1,6 +1,6 @@
 /** The apply queue: batches, refs, and installing and taking snapshots. */
 import { describe, expect, test } from 'vitest';
-import { apply, install, read, remove, ScriptedNode, send, snapshot } from '../scripted.js';
+import { apply, install, read, remove, ScriptedNode, send, snapshot } from '../scripted.ts';
 
 const info = (name: string) => ({ name, bytes: 3, checksum: '0'.repeat(16), damaged: false });
 

@@ -1,7 +1,7 @@
 /** The executor at the edges of its rules: equal indexes, exact limits and unexpected completions. */
 import { expect, test } from 'vitest';
-import { StorageOutOfOrder } from '../../src/index.js';
-import { apply, install, persist, ScriptedNode, snapshot } from '../scripted.js';
+import { StorageOutOfOrder } from '../../src/index.ts';
+import { apply, install, persist, ScriptedNode, snapshot } from '../scripted.ts';
 
 test('an install replaces all queued work at its own index', () => {
   const node = new ScriptedNode();

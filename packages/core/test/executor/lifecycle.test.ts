@@ -1,6 +1,6 @@
 /** Time, reentrancy, failure and cloning. */
 import { describe, expect, test } from 'vitest';
-import { Executor } from '../../src/index.js';
+import { Executor } from '../../src/index.ts';
 import {
   apply,
   compaction,
@@ -15,7 +15,7 @@ import {
   scripted,
   send,
   Transcript,
-} from '../scripted.js';
+} from '../scripted.ts';
 
 describe('time', () => {
   test('now may repeat or jump forward, but must not decrease', () => {

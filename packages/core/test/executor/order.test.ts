@@ -3,8 +3,8 @@
  * the flush.
  */
 import { describe, expect, test } from 'vitest';
-import { StorageOutOfOrder } from '../../src/index.js';
-import { apply, compaction, essential, persist, ScriptedNode, send } from '../scripted.js';
+import { StorageOutOfOrder } from '../../src/index.ts';
+import { apply, compaction, essential, persist, ScriptedNode, send } from '../scripted.ts';
 
 describe('outputs of a step', () => {
   test('sends, responses, events and peers are performed immediately and in order', () => {

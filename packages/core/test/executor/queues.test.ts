@@ -3,10 +3,10 @@
  * persists, and the other is a list of applied indexes.
  */
 import { expect, test } from 'vitest';
-import { ApplyQueue, type ApplyWork } from '../../src/executor/apply-queue.js';
-import { type Flush, PersistQueue } from '../../src/executor/persist-queue.js';
-import type { Entry, Persist } from '../../src/index.js';
-import { below, chance, type Random, seededRandom } from '../../src/index.js';
+import { ApplyQueue, type ApplyWork } from '../../src/executor/apply-queue.ts';
+import { type Flush, PersistQueue } from '../../src/executor/persist-queue.ts';
+import type { Entry, Persist } from '../../src/index.ts';
+import { below, chance, type Random, seededRandom } from '../../src/index.ts';
 
 const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
 

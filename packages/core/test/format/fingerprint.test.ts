@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byWrite, cached, context, labeled, node, nodes, omit, structural } from '../../src/format/fingerprint.js';
+import { byWrite, cached, context, labeled, node, nodes, omit, structural } from '../../src/format/fingerprint.ts';
 
 const plain = (value: unknown, now = 0): string => structural({})(value, context(undefined, now));
 const swap = (id: string): string => (id === 'n1' ? 'n2' : 'n1');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { monitoringOnly } from '../../src/operator/monitoring-only.js';
+import { monitoringOnly } from '../../src/operator/monitoring-only.ts';
 
 test.each([
   ['GET', '/live', 200],

@@ -1,7 +1,7 @@
 import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
-import { decodeExchangeFrame, type ExchangeMessage, encodeExchangeFrame } from '../../src/peer-exchange/frames.js';
-import { PeerExchange } from '../../src/peer-exchange/peer-exchange.js';
+import { decodeExchangeFrame, type ExchangeMessage, encodeExchangeFrame } from '../../src/peer-exchange/frames.ts';
+import { PeerExchange } from '../../src/peer-exchange/peer-exchange.ts';
 
 const peer = (id: string) => ({ id, address: `${id}:1` });
 const member = (id: string, index = 9, address = `${id}:1`) => ({ id, address, index });

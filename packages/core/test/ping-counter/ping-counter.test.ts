@@ -5,9 +5,9 @@ import {
   decodeSaved,
   encodeMessage,
   encodeSaved,
-} from '../../../../examples/advanced/ping-counter/bytes.js';
-import type { PingMessage, Saved } from '../../../../examples/advanced/ping-counter/core.js';
-import { PING_DEFAULTS, pingCounter } from '../../../../examples/advanced/ping-counter/protocol.js';
+} from '../../../../examples/advanced/ping-counter/bytes.ts';
+import type { PingMessage, Saved } from '../../../../examples/advanced/ping-counter/core.ts';
+import { PING_DEFAULTS, pingCounter } from '../../../../examples/advanced/ping-counter/protocol.ts';
 
 const options = { ...PING_DEFAULTS, timeoutMs: 100, spreadMs: 0 };
 const recovery = { boot: 1, appliedIndex: 0, nextPosition: 1, snapshots: [], damage: null };

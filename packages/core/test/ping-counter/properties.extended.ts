@@ -1,21 +1,21 @@
 /** The ping counter passes the conformance tests, and each test detects protocols with typical bugs. */
 import { describe, expect, test } from 'vitest';
-import { PingCounter } from '../../../../examples/advanced/ping-counter/core.js';
+import { PingCounter } from '../../../../examples/advanced/ping-counter/core.ts';
 import {
   type PingMessage,
   type PingOptions,
   type PingWords,
   pingCounter,
-} from '../../../../examples/advanced/ping-counter/protocol.js';
-import type { Output, Protocol } from '../../src/index.js';
+} from '../../../../examples/advanced/ping-counter/protocol.ts';
+import type { Output, Protocol } from '../../src/index.ts';
 import {
   type Interception,
   intercept,
   ProtocolLawBroken,
   type ProtocolUnderTest,
   protocolCases,
-} from '../../src/testing/index.js';
-import { type KeeperTypes, keeper } from '../driver/keeper.js';
+} from '../../src/testing/index.ts';
+import { type KeeperTypes, keeper } from '../driver/keeper.ts';
 
 const subject: ProtocolUnderTest<PingWords> = {
   protocol: pingCounter,

@@ -10,7 +10,7 @@ import {
   shuffle,
   split,
   unit,
-} from '../../src/index.js';
+} from '../../src/index.ts';
 
 const take = (random: Random, count: number) => Array.from({ length: count }, () => nextUint32(random));
 

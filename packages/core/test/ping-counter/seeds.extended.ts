@@ -1,7 +1,7 @@
 /** Randomized simulation of the ping counter. */
 import { expect, test } from 'vitest';
-import { range, trySeeds } from './seeds.js';
-import { PingWorld } from './world.js';
+import { range, trySeeds } from './seeds.ts';
+import { PingWorld } from './world.ts';
 
 const isOne = process.env['DSYS_SEED'] !== undefined;
 const sums: Record<string, number> = {};

@@ -1,5 +1,5 @@
 import { test } from 'vitest';
-import { range, trySeeds } from './seeds.js';
+import { range, trySeeds } from './seeds.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -1,4 +1,4 @@
-import { PingWorld } from './world.js';
+import { PingWorld } from './world.ts';
 
 /** Simulates each seed. Throws for the first failure, with a command that replays it and prints its trace. */
 export function trySeeds(seeds: Iterable<number>): Record<string, number> {

@@ -9,9 +9,9 @@ import {
   type PingOptions,
   type PingWords,
   pingCounter,
-} from '../../../../examples/advanced/ping-counter/protocol.js';
-import type { Answer, ApplyWork, Flush, Host, Random } from '../../src/index.js';
-import { below, between, chance, Executor, pick, seededRandom, split } from '../../src/index.js';
+} from '../../../../examples/advanced/ping-counter/protocol.ts';
+import type { Answer, ApplyWork, Flush, Host, Random } from '../../src/index.ts';
+import { below, between, chance, Executor, pick, seededRandom, split } from '../../src/index.ts';
 
 /**
  * Maximum latencies in milliseconds, and fault rates. Faults overlap most often when timeouts, disks, messages and

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { type BufferedStateMachine, withBufferedSnapshots } from '../../src/index.js';
-import { withSessions } from '../../src/sessions/index.js';
+import { type BufferedStateMachine, withBufferedSnapshots } from '../../src/index.ts';
+import { withSessions } from '../../src/sessions/index.ts';
 
 class Register implements BufferedStateMachine {
   value: Uint8Array;

@@ -7,14 +7,14 @@ import {
   encodeBatchResults,
   isBatch,
   MAX_BATCH_RESULT_BYTES,
-} from '../../src/replicated/batch-format.js';
-import { NotApplied, OutcomeUnknown } from '../../src/replicated/errors.js';
-import { encodeCall } from '../../src/replicated/log-format.js';
-import type { ServiceReply } from '../../src/replicated/wire-format.js';
-import { BatchLimit } from '../../src/service/client/batch-limit.js';
-import { Batcher } from '../../src/service/client/batcher.js';
-import type { Deadline } from '../../src/service/deadline.js';
-import { manualTime, observed, peers, scriptedNetwork } from '../service/fakes.js';
+} from '../../src/replicated/batch-format.ts';
+import { NotApplied, OutcomeUnknown } from '../../src/replicated/errors.ts';
+import { encodeCall } from '../../src/replicated/log-format.ts';
+import type { ServiceReply } from '../../src/replicated/wire-format.ts';
+import { BatchLimit } from '../../src/service/client/batch-limit.ts';
+import { Batcher } from '../../src/service/client/batcher.ts';
+import type { Deadline } from '../../src/service/deadline.ts';
+import { manualTime, observed, peers, scriptedNetwork } from '../service/fakes.ts';
 
 describe('frozen samples of format level 4', () => {
   test('a batch and its results keep their bytes', () => {

@@ -1,9 +1,9 @@
 /** What a caller gets from a command or query that throws, and which errors stop the member instead. */
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { CommandRunner } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { decodeCallResult, encodeThrown, RESULT_KIND } from '../../src/replicated/log-format.js';
+import { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { decodeCallResult, encodeThrown, RESULT_KIND } from '../../src/replicated/log-format.ts';
 
 const OVERFLOW = 'Maximum call stack size exceeded';
 

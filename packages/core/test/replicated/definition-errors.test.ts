@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { handlersOf, migrated } from '../../src/replicated/definition.js';
+import { handlersOf, migrated } from '../../src/replicated/definition.ts';
 
 const run = () => null;
 const VALID = { state: {}, commands: { run } };

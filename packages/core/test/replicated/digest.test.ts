@@ -1,16 +1,16 @@
 /** The digest of a command's writes: what it must show, what it must not depend on, and its frozen samples. */
 import { describe, expect, test } from 'vitest';
-import type { CommandRunner } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { DIGEST_VERSION, digestOfChange, NO_WRITES } from '../../src/replicated/digest.js';
-import { runCommand } from '../../src/replicated/shards/execution.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { StrictChecks } from '../../src/service/testing/strict-checks.js';
-import { contentsOf } from '../../src/values/contents.js';
-import { copyValue, encodeValue } from '../../src/values/values.js';
-import { Queue, SavingQueue, TYPES } from './instance-types.js';
-import { randomCommand } from './random-command.js';
-import { FACTS, level7RunnerOf, runnerOf } from './runner.js';
+import type { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { DIGEST_VERSION, digestOfChange, NO_WRITES } from '../../src/replicated/digest.ts';
+import { runCommand } from '../../src/replicated/shards/execution.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { StrictChecks } from '../../src/service/testing/strict-checks.ts';
+import { contentsOf } from '../../src/values/contents.ts';
+import { copyValue, encodeValue } from '../../src/values/values.ts';
+import { Queue, SavingQueue, TYPES } from './instance-types.ts';
+import { randomCommand } from './random-command.ts';
+import { FACTS, level7RunnerOf, runnerOf } from './runner.ts';
 
 type Command = (state) => unknown;
 

@@ -1,13 +1,13 @@
 /** Makes the checked dry run of a migration, without a cluster. */
-import { CommandRunner } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { type HeapGuard, migrateCopy } from '../../src/replicated/releases/migration-steps.js';
-import { migrationContext } from '../../src/replicated/releases/migrator.js';
-import { shardedHandlersOf, shardService } from '../../src/replicated/shards/definition.js';
-import { emptyShard } from '../../src/replicated/shards/state.js';
-import { writeValues } from '../../src/replicated/shards/store.js';
-import type { DefinedSharded } from '../../src/replicated/shards/types.js';
-import { encodeValue } from '../../src/values/values.js';
+import { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { type HeapGuard, migrateCopy } from '../../src/replicated/releases/migration-steps.ts';
+import { migrationContext } from '../../src/replicated/releases/migrator.ts';
+import { shardedHandlersOf, shardService } from '../../src/replicated/shards/definition.ts';
+import { emptyShard } from '../../src/replicated/shards/state.ts';
+import { writeValues } from '../../src/replicated/shards/store.ts';
+import type { DefinedSharded } from '../../src/replicated/shards/types.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 /** @param stored - The state at version 1. */
 export function dryRunOf(definition: object, stored: object, heapGuard?: HeapGuard): Promise<unknown> {

@@ -1,9 +1,9 @@
 /** Instances of registered classes in a transaction. `transactions.test.ts` also runs random commands on them. */
 import { describe, expect, test } from 'vitest';
-import { draftOf } from '../../src/replicated/transactions/draft.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { Queue, SavingQueue, TYPES } from './instance-types.js';
-import { bytesOf, call, FACTS, runnerOf } from './runner.js';
+import { draftOf } from '../../src/replicated/transactions/draft.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { Queue, SavingQueue, TYPES } from './instance-types.ts';
+import { bytesOf, call, FACTS, runnerOf } from './runner.ts';
 
 function refuse(): never {
   throw new Error('refused');

@@ -1,12 +1,12 @@
 /** Entries of format level 7 must replay as they first ran, so these results and texts must never change. */
 import { serialize } from 'node:v8';
 import { describe, expect, test } from 'vitest';
-import { draftOf } from '../../src/replicated/transactions/draft.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { contentsOf } from '../../src/values/contents.js';
-import { encodeValue } from '../../src/values/values.js';
-import { Queue, TYPES } from './instance-types.js';
-import { bytesOf, call, FACTS, level7RunnerOf } from './runner.js';
+import { draftOf } from '../../src/replicated/transactions/draft.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { contentsOf } from '../../src/values/contents.ts';
+import { encodeValue } from '../../src/values/values.ts';
+import { Queue, TYPES } from './instance-types.ts';
+import { bytesOf, call, FACTS, level7RunnerOf } from './runner.ts';
 
 describe('at format level 7', () => {
   test('a write to an heir of a view changes the state', () => {

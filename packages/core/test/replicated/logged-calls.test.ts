@@ -5,9 +5,9 @@ import {
   encodeEntry,
   encodeLevelEntry,
   encodeSystemCommand,
-} from '../../src/replicated/log-format.js';
-import { countCallEntries } from '../../src/replicated/logged-calls.js';
-import { encodeCommand } from '../../src/sessions/commands.js';
+} from '../../src/replicated/log-format.ts';
+import { countCallEntries } from '../../src/replicated/logged-calls.ts';
+import { encodeCommand } from '../../src/sessions/commands.ts';
 
 const inSession = (payload: Uint8Array) =>
   encodeEntry(1, 1, encodeCommand({ type: 'command', session: 1, sequence: 1, firstUnanswered: 1, payload }));

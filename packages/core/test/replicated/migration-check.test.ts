@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { dryRunOf as run } from './dry-run.js';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { dryRunOf as run } from './dry-run.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
 type Migrate = (state: any) => unknown;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hashOf } from '../../src/replicated/releases/hash-multiset.js';
+import { hashOf } from '../../src/replicated/releases/hash-multiset.ts';
 
 test.each([0, 9, -5, 2 ** 40, 1.5])('the number %d has the hash of its text', (number) => {
   expect(hashOf(number)).toBe(hashOf(String(number)));

@@ -4,7 +4,7 @@
  */
 import { seededRandom, unit } from '@dsys/codec/random';
 import { expect, test } from 'vitest';
-import { dryRunOf } from './dry-run.js';
+import { dryRunOf } from './dry-run.ts';
 
 const FIRST_SEED = Number(process.env['DSYS_SEED'] ?? 1);
 const SEEDS = Number(process.env['DSYS_SEEDS'] ?? 24);

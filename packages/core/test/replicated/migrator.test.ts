@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { CommandRunner } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { EMPTY_REGISTRY } from '../../src/replicated/registry.js';
-import { releasesAt } from '../../src/replicated/releases/activation.js';
+import { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { EMPTY_REGISTRY } from '../../src/replicated/registry.ts';
+import { releasesAt } from '../../src/replicated/releases/activation.ts';
 
 test("a shard's vote from format level 5 still matches a migration that is repeated at level 6", async () => {
   const previous = { state: {}, commands: {} };

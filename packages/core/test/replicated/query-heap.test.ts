@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { RESULT_KIND } from '../../src/replicated/log-format.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { Queue, TYPES } from './instance-types.js';
-import { call, level7RunnerOf, runnerOf } from './runner.js';
+import { RESULT_KIND } from '../../src/replicated/log-format.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { Queue, TYPES } from './instance-types.ts';
+import { call, level7RunnerOf, runnerOf } from './runner.ts';
 
 /** Its bytes count as the objects between two checks of the heap. */
 const stateOf = () => ({ bytes: new Uint8Array(256 * 8_192), list: [{}, {}], queue: new Queue() });

@@ -3,8 +3,8 @@
  * between a view and the real object changes the bytes of its result, or of the state.
  */
 import { seededRandom, unit } from '@dsys/codec/random';
-import { original } from '../../src/replicated/transactions/original.js';
-import { Queue, SavingQueue } from './instance-types.js';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { Queue, SavingQueue } from './instance-types.ts';
 
 const KEYS = ['a', 'b', 'c', 'd', '0', '7', '3', 'toString'];
 const PRIMITIVES = [0, -0, 1, 2, Number.NaN, 'a', 'b', 'c', null, undefined, true, 5n];

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { FORMAT_LEVEL } from '../../src/replicated/format-level.js';
-import { decodeSystemCommand, encodeLevelEntry, encodeSystemCommand } from '../../src/replicated/log-format.js';
+import { FORMAT_LEVEL } from '../../src/replicated/format-level.ts';
+import { decodeSystemCommand, encodeLevelEntry, encodeSystemCommand } from '../../src/replicated/log-format.ts';
 import {
   applySystemCommand,
   decodeRegistry,
   EMPTY_REGISTRY,
   encodeRegistry,
   type SystemCommand,
-} from '../../src/replicated/registry.js';
+} from '../../src/replicated/registry.ts';
 
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));
 const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { decodeCall, decodeSystemCommand, encodeCall, encodeSystemCommand } from '../../src/replicated/log-format.js';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { decodeCall, decodeSystemCommand, encodeCall, encodeSystemCommand } from '../../src/replicated/log-format.ts';
 import {
   applySystemCommand,
   decodeRegistry,
@@ -8,13 +8,13 @@ import {
   encodeRegistry,
   type Registry,
   type SystemCommand,
-} from '../../src/replicated/registry.js';
-import { activeVersions, dueMigration } from '../../src/replicated/releases/activation.js';
-import { migrationStatus } from '../../src/replicated/releases/attempts.js';
-import type { Deployment } from '../../src/replicated/releases/format.js';
-import { checkImplements } from '../../src/replicated/releases/versions.js';
-import { releaseStatus } from '../../src/service/releases/status.js';
-import { firstDifference } from '../../src/values/difference.js';
+} from '../../src/replicated/registry.ts';
+import { activeVersions, dueMigration } from '../../src/replicated/releases/activation.ts';
+import { migrationStatus } from '../../src/replicated/releases/attempts.ts';
+import type { Deployment } from '../../src/replicated/releases/format.ts';
+import { checkImplements } from '../../src/replicated/releases/versions.ts';
+import { releaseStatus } from '../../src/service/releases/status.ts';
+import { firstDifference } from '../../src/values/difference.ts';
 
 const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));

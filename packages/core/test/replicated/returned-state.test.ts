@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { warningOfReturnedState } from '../../src/replicated/returned-state.js';
-import { contentsOf, hasContents } from '../../src/values/contents.js';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { warningOfReturnedState } from '../../src/replicated/returned-state.ts';
+import { contentsOf, hasContents } from '../../src/values/contents.ts';
 
 /** Calls a command with the arguments 1, 2 and so on, and counts its warnings. */
 function warningsOf<S extends object>(state: S, add: (state: S, n: number) => unknown, isSharded = false): number {

@@ -1,8 +1,8 @@
 /** A runner of transactions without a log. */
-import { CommandRunner } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { decodeCallResult } from '../../src/replicated/log-format.js';
-import { encodeValue } from '../../src/values/values.js';
+import { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { decodeCallResult } from '../../src/replicated/log-format.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 export const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
 

@@ -1,6 +1,6 @@
 /** The check of a migration treats the values of a shard as the records of one collection. */
 import { expect, test } from 'vitest';
-import { shardDryRunOf } from './dry-run.js';
+import { shardDryRunOf } from './dry-run.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
 type Migrate = (value: any, key: string) => unknown;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { listPaths, statementsFor } from '../../src/replicated/releases/path-text.js';
-import { missingIn, pathsOf } from '../../src/replicated/releases/state-paths.js';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { listPaths, statementsFor } from '../../src/replicated/releases/path-text.ts';
+import { missingIn, pathsOf } from '../../src/replicated/releases/state-paths.ts';
 
 const pathsIn = (state: object) => pathsOf(handlersOf({ state, commands: {} }));
 const fields = (count: number, value: unknown = 0) =>

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
-import { TimeSlicer } from '../../src/driver/time/yield.js';
-import { StateSerializer } from '../../src/replicated/state-serializer.js';
-import { defaultCheckIntervalMs } from '../../src/service/member/state-check.js';
-import { encodeValue } from '../../src/values/values.js';
-import * as oracle from '../values/cborg-values.js';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
+import { TimeSlicer } from '../../src/driver/time/yield.ts';
+import { StateSerializer } from '../../src/replicated/state-serializer.ts';
+import { defaultCheckIntervalMs } from '../../src/service/member/state-check.ts';
+import { encodeValue } from '../../src/values/values.ts';
+import * as oracle from '../values/cborg-values.ts';
 
 const digestOf = (bytes: Uint8Array) => createHash('sha256').update(bytes).digest('hex').slice(0, 32);
 const digestOfValue = (value: unknown) => digestOf(encodeValue(value, 'state'));

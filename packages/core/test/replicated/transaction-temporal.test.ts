@@ -1,11 +1,11 @@
 /** Temporal values in transactions. `transactions.test.ts` has them in random commands. */
 import { beforeEach, expect, test } from 'vitest';
-import { draftOf } from '../../src/replicated/transactions/draft.js';
-import { fullFormat } from '../../src/values/value-format.js';
-import { copyValue, encodeValue } from '../../src/values/values.js';
-import { described, NO_TEMPORAL, temporalValues } from '../values/temporal-samples.js';
-import { TYPES } from './instance-types.js';
-import { bytesOf, call, level7RunnerOf, runnerOf } from './runner.js';
+import { draftOf } from '../../src/replicated/transactions/draft.ts';
+import { fullFormat } from '../../src/values/value-format.ts';
+import { copyValue, encodeValue } from '../../src/values/values.ts';
+import { described, NO_TEMPORAL, temporalValues } from '../values/temporal-samples.ts';
+import { TYPES } from './instance-types.ts';
+import { bytesOf, call, level7RunnerOf, runnerOf } from './runner.ts';
 
 const day = (number: number) => new Temporal.PlainDate(2030, 1, number);
 const date = {

@@ -1,9 +1,9 @@
 /** The corners of JavaScript's objects, arrays and collections, which the random commands of `transactions.test.ts` miss. */
 import { inspect } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { decodeCallResult } from '../../src/replicated/log-format.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { bytesOf, call, runnerOf } from './runner.js';
+import { decodeCallResult } from '../../src/replicated/log-format.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { bytesOf, call, runnerOf } from './runner.ts';
 
 type Command = (state) => unknown;
 

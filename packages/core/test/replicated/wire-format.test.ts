@@ -7,7 +7,7 @@ import {
   encodeRequest,
   type RequestBody,
   type ServiceReply,
-} from '../../src/replicated/wire-format.js';
+} from '../../src/replicated/wire-format.ts';
 
 const bytesOf = (hex: string) => Uint8Array.from(Buffer.from(hex, 'hex'));
 const peers = [{ id: 'n2', address: 'b:1' }];

@@ -1,10 +1,10 @@
 /** A failed start and `close` settle only once their resources are free, so that the caller can open them again. */
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { startClient } from '../../src/service/client/client.js';
-import { LifeCycle } from '../../src/service/cluster/life-cycle.js';
-import { connectWithIo } from '../../src/service/custom-io.js';
-import { manualTime, observed, peers, scriptedNetwork, viewReply } from './fakes.js';
+import { startClient } from '../../src/service/client/client.ts';
+import { LifeCycle } from '../../src/service/cluster/life-cycle.ts';
+import { connectWithIo } from '../../src/service/custom-io.ts';
+import { manualTime, observed, peers, scriptedNetwork, viewReply } from './fakes.ts';
 
 const fail = (): Promise<never> => Promise.reject(Object.assign(new Error('no start'), { code: 'failed' }));
 

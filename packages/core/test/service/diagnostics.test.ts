@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { thrownError } from '../../src/replicated/command-runner.js';
-import { noteFileIn } from '../../src/service/diagnostics/note-file.js';
-import { type NoteFile, PoisonDetector } from '../../src/service/diagnostics/poison-detector.js';
-import { programmingErrorLog } from '../../src/service/diagnostics/programming-errors.js';
+import { thrownError } from '../../src/replicated/command-runner.ts';
+import { noteFileIn } from '../../src/service/diagnostics/note-file.ts';
+import { type NoteFile, PoisonDetector } from '../../src/service/diagnostics/poison-detector.ts';
+import { programmingErrorLog } from '../../src/service/diagnostics/programming-errors.ts';
 
 describe('poison calls', () => {
   function directory() {

@@ -1,11 +1,11 @@
 /** A member's own files on a disk that fails. */
 import { openMemory } from '@dsys/wal';
 import { expect, test, vi } from 'vitest';
-import { EMPTY_REGISTRY } from '../../src/replicated/registry.js';
-import { type DiskRecord, readRecord, writeRecord } from '../../src/service/cluster/disk-record.js';
-import { Quarantine } from '../../src/service/divergence/quarantine.js';
-import { Repair } from '../../src/service/divergence/repair.js';
-import { manualTime } from './fakes.js';
+import { EMPTY_REGISTRY } from '../../src/replicated/registry.ts';
+import { type DiskRecord, readRecord, writeRecord } from '../../src/service/cluster/disk-record.ts';
+import { Quarantine } from '../../src/service/divergence/quarantine.ts';
+import { Repair } from '../../src/service/divergence/repair.ts';
+import { manualTime } from './fakes.ts';
 
 const FAILURE = new Error('the disk has failed');
 const RECORD: DiskRecord = {

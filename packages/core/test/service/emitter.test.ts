@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { expect, test } from 'vitest';
-import { Emitter } from '../../src/service/emitter.js';
+import { Emitter } from '../../src/service/emitter.ts';
 
 test('a function runs once per event, in a microtask, in the context of its latest remaining subscription', async () => {
   const emitter = new Emitter(['applied']);

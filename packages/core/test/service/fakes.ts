@@ -1,9 +1,9 @@
 /** Scripted surroundings for testing one part of a service without a cluster. */
-import { ManualClock } from '../../src/driver/time/manual-clock.js';
-import type { Peer } from '../../src/protocol/output.js';
-import { EMPTY_REGISTRY, type RegisteredMember, type Registry } from '../../src/replicated/registry.js';
-import { decodeRequest, encodeReply, refusal, type ServiceReply } from '../../src/replicated/wire-format.js';
-import { RequestFailed } from '../../src/service/cluster/network.js';
+import { ManualClock } from '../../src/driver/time/manual-clock.ts';
+import type { Peer } from '../../src/protocol/output.ts';
+import { EMPTY_REGISTRY, type RegisteredMember, type Registry } from '../../src/replicated/registry.ts';
+import { decodeRequest, encodeReply, refusal, type ServiceReply } from '../../src/replicated/wire-format.ts';
+import { RequestFailed } from '../../src/service/cluster/network.ts';
 
 /** A node's address is its ID. */
 export const peers = (...ids: string[]) => ids.map((id) => ({ id, address: id }));

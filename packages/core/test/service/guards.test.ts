@@ -1,13 +1,13 @@
 /** Checks in the service layer that only rare interleavings reach. `tests/service` has the scenarios. */
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { encodeEntry } from '../../src/replicated/log-format.js';
-import { applySystemCommand, EMPTY_REGISTRY, type SystemCommand } from '../../src/replicated/registry.js';
-import { newestCommon } from '../../src/replicated/releases/versions.js';
-import { nextStep, type StartupStatus } from '../../src/replicated/startup-rules.js';
-import { clockWarnings } from '../../src/service/member/clock-reset.js';
-import { Forwarder } from '../../src/service/member/forwarder.js';
-import { answerMembership, type LeaderContext } from '../../src/service/member/leader-tasks.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { encodeEntry } from '../../src/replicated/log-format.ts';
+import { applySystemCommand, EMPTY_REGISTRY, type SystemCommand } from '../../src/replicated/registry.ts';
+import { newestCommon } from '../../src/replicated/releases/versions.ts';
+import { nextStep, type StartupStatus } from '../../src/replicated/startup-rules.ts';
+import { clockWarnings } from '../../src/service/member/clock-reset.ts';
+import { Forwarder } from '../../src/service/member/forwarder.ts';
+import { answerMembership, type LeaderContext } from '../../src/service/member/leader-tasks.ts';
 
 const ORIGIN = 7;
 const COMMAND = Uint8Array.of(1);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { original } from '../../src/replicated/transactions/original.js';
-import { largeScanLog, queryHeapCheck } from '../../src/service/diagnostics/large-scans.js';
-import { Queue, SavingQueue, TYPES } from '../replicated/instance-types.js';
-import { call, runnerOf } from '../replicated/runner.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { original } from '../../src/replicated/transactions/original.ts';
+import { largeScanLog, queryHeapCheck } from '../../src/service/diagnostics/large-scans.ts';
+import { Queue, SavingQueue, TYPES } from '../replicated/instance-types.ts';
+import { call, runnerOf } from '../replicated/runner.ts';
 
 function loggingRunnerOf(state: object) {
   const lines: object[] = [];

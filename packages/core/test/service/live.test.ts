@@ -1,11 +1,11 @@
 /** The work that live queries cause on a member and on a client. */
 import { expect, test, vi } from 'vitest';
-import { whenAborted } from '../../src/service/deadline.js';
-import { LiveEvaluator } from '../../src/service/live/evaluator.js';
-import { memberSource } from '../../src/service/live/member-source.js';
-import { type Polled, Polling } from '../../src/service/live/polling.js';
-import { type NextResult, subscriptionOf } from '../../src/service/live/subscription.js';
-import { manualTime, observed } from './fakes.js';
+import { whenAborted } from '../../src/service/deadline.ts';
+import { LiveEvaluator } from '../../src/service/live/evaluator.ts';
+import { memberSource } from '../../src/service/live/member-source.ts';
+import { type Polled, Polling } from '../../src/service/live/polling.ts';
+import { type NextResult, subscriptionOf } from '../../src/service/live/subscription.ts';
+import { manualTime, observed } from './fakes.ts';
 
 const RESULT = Uint8Array.of(0, 1);
 const QUERY = Uint8Array.of(1);

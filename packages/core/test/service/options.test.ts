@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { commonSettingsOf } from '../../src/service/options.js';
+import { commonSettingsOf } from '../../src/service/options.ts';
 
 test('two members with the same address are refused', () => {
   const members = { n1: 'a.example:7000', n2: 'a.example:7000' };

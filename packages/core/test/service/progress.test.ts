@@ -1,12 +1,12 @@
 /** Steps without which a member or a client would wait forever, or refuse needlessly. */
 import { expect, test } from 'vitest';
-import { NotApplied } from '../../src/replicated/errors.js';
-import { Admission } from '../../src/service/client/admission.js';
-import { Caller } from '../../src/service/client/caller.js';
-import { ReplaceableMachine } from '../../src/service/divergence/replaceable-machine.js';
-import { resetClock } from '../../src/service/member/clock-reset.js';
-import { DryRuns } from '../../src/service/releases/dry-runs.js';
-import { manualTime, observed } from './fakes.js';
+import { NotApplied } from '../../src/replicated/errors.ts';
+import { Admission } from '../../src/service/client/admission.ts';
+import { Caller } from '../../src/service/client/caller.ts';
+import { ReplaceableMachine } from '../../src/service/divergence/replaceable-machine.ts';
+import { resetClock } from '../../src/service/member/clock-reset.ts';
+import { DryRuns } from '../../src/service/releases/dry-runs.ts';
+import { manualTime, observed } from './fakes.ts';
 
 const DEADLINE = { atMs: 1_000, signal: undefined };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { missingRecordFields } from '../../src/service/testing/record-fields.js';
+import { missingRecordFields } from '../../src/service/testing/record-fields.ts';
 
 const cycle: Record<string, unknown> = {};
 cycle.next = cycle;

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { PAYLOAD_KIND } from '../../src/replicated/log-format.js';
-import { EMPTY_REGISTRY } from '../../src/replicated/registry.js';
-import { decodeReply, encodeRequest } from '../../src/replicated/wire-format.js';
-import { Admission } from '../../src/service/client/admission.js';
-import { CallQueue } from '../../src/service/client/call-queue.js';
-import { listenerOf, type Responder } from '../../src/service/member/request-handler.js';
-import { decodeCommand, encodeCommand, type SessionCommand } from '../../src/sessions/commands.js';
-import { decodeResult, encodeResult } from '../../src/sessions/results.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { PAYLOAD_KIND } from '../../src/replicated/log-format.ts';
+import { EMPTY_REGISTRY } from '../../src/replicated/registry.ts';
+import { decodeReply, encodeRequest } from '../../src/replicated/wire-format.ts';
+import { Admission } from '../../src/service/client/admission.ts';
+import { CallQueue } from '../../src/service/client/call-queue.ts';
+import { listenerOf, type Responder } from '../../src/service/member/request-handler.ts';
+import { decodeCommand, encodeCommand, type SessionCommand } from '../../src/sessions/commands.ts';
+import { decodeResult, encodeResult } from '../../src/sessions/results.ts';
 
 /** A member's request handler. Its log accepts every command. */
 function memberWith(sessionKey: string) {

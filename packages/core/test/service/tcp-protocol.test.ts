@@ -1,7 +1,7 @@
 /** The release numbers in the TCP handshake. `docs/releasing.md` has the steps for a new release. */
 import { expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
-import { PEER_PROTOCOL } from '../../src/service/tcp-protocol.js';
+import { PEER_PROTOCOL } from '../../src/service/tcp-protocol.ts';
 
 /** Release `RELEASES[i]` has the number `i + 1`. Number 1 also stands for all earlier releases. Only append to this list. */
 const RELEASES = ['0.11.10', '0.12.0', '0.13.0'];

@@ -3,11 +3,11 @@ import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
 import pino from 'pino';
 import { expect, test } from 'vitest';
 import winston from 'winston';
-import { logOf } from '../../src/driver/telemetry/logger.js';
-import type { Meter } from '../../src/driver/telemetry/metrics.js';
-import { joinMetrics } from '../../src/service/telemetry/join-metrics.js';
-import { observeHealth } from '../../src/service/telemetry/member-telemetry.js';
-import { MetricSet } from '../../src/service/telemetry/metric-set.js';
+import { logOf } from '../../src/driver/telemetry/logger.ts';
+import type { Meter } from '../../src/driver/telemetry/metrics.ts';
+import { joinMetrics } from '../../src/service/telemetry/join-metrics.ts';
+import { observeHealth } from '../../src/service/telemetry/member-telemetry.ts';
+import { MetricSet } from '../../src/service/telemetry/metric-set.ts';
 
 const samplesOf = (metrics: MetricSet) => metrics.text().match(/^[^#\n].*/gm);
 

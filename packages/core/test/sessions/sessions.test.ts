@@ -3,7 +3,7 @@ import { codecLaws } from '@dsys/codec/testing';
 import { asStateMachine, bytesOf, Diary, text } from '@dsys/machine-kit/diary';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Entry, StateMachine } from '../../src/index.js';
+import type { Entry, StateMachine } from '../../src/index.ts';
 import {
   ClientSession,
   decodeResult,
@@ -15,7 +15,7 @@ import {
   type SynchronousMachine,
   sessionMachine,
   withSessions,
-} from '../../src/sessions/index.js';
+} from '../../src/sessions/index.ts';
 
 type LogEntry = Entry & { readonly timeMs: number };
 

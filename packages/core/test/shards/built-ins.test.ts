@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { deadlineIn } from '../../src/service/deadline.js';
-import type { Links } from '../../src/shards/links.js';
-import { openIfConsistent } from '../../src/shards/opening.js';
-import { Recovery } from '../../src/shards/recovery.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { deadlineIn } from '../../src/service/deadline.ts';
+import type { Links } from '../../src/shards/links.ts';
+import { openIfConsistent } from '../../src/shards/opening.ts';
+import { Recovery } from '../../src/shards/recovery.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const EMPTY_LIST = Uint8Array.of(0x80);
 const TRANSACTION = { id: '', home: 1, deadline: { ms: 100, clockEpoch: 0 }, timeoutMs: 100 };

@@ -1,10 +1,10 @@
 /** A shard migrates without two-phase commit only to follow a shard that is ahead. */
 import { expect, test, vi } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import type { Registry } from '../../src/replicated/registry.js';
-import { migrationStatus } from '../../src/replicated/releases/attempts.js';
-import { ShardMigration } from '../../src/shards/migration.js';
-import { registryOf } from '../service/fakes.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import type { Registry } from '../../src/replicated/registry.ts';
+import { migrationStatus } from '../../src/replicated/releases/attempts.ts';
+import { ShardMigration } from '../../src/shards/migration.ts';
+import { registryOf } from '../service/fakes.ts';
 
 const manifests = [2, 1].map((stateVersion) => ({ stateVersion, commands: [], queries: [] }));
 const READY: Registry = {

@@ -1,8 +1,8 @@
 /** The clients that a caller or a member keeps for the shards. */
 import { expect, test } from 'vitest';
-import { pause } from '../../src/service/deadline.js';
-import { Connections } from '../../src/shards/connections.js';
-import { manualTime } from '../service/fakes.js';
+import { pause } from '../../src/service/deadline.ts';
+import { Connections } from '../../src/shards/connections.ts';
+import { manualTime } from '../service/fakes.ts';
 
 test('close closes the client of each shard, and then what they share', async () => {
   const { clock, advance } = manualTime();

@@ -2,12 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { expect, test } from 'vitest';
-import { SHARD_COMMANDS } from '../../src/replicated/shards/commands.js';
-import type { ShardState } from '../../src/replicated/shards/state.js';
-import { shardOf } from '../../src/replicated/shards/store.js';
-import { clusterNameOf } from '../../src/shards/options.js';
-import { decodeValue, encodeValue } from '../../src/values/values.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { SHARD_COMMANDS } from '../../src/replicated/shards/commands.ts';
+import type { ShardState } from '../../src/replicated/shards/state.ts';
+import { shardOf } from '../../src/replicated/shards/store.ts';
+import { clusterNameOf } from '../../src/shards/options.ts';
+import { decodeValue, encodeValue } from '../../src/values/values.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const { snapshots, log, finalState } = JSON.parse(readFileSync(new URL('frozen-v1.json', import.meta.url), 'utf8'));
 

@@ -1,13 +1,13 @@
 /** The limits and pauses that hold calls back, and when they end. */
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { MAX_VALUE_BYTES } from '../../src/replicated/shards/limits.js';
-import { Admission } from '../../src/service/client/admission.js';
-import { Emitter } from '../../src/service/emitter.js';
-import { delayEarlyRemovals } from '../../src/shards/safe-removal.js';
-import { Scheduler } from '../../src/shards/scheduler.js';
-import { manualTime, observed } from '../service/fakes.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { MAX_VALUE_BYTES } from '../../src/replicated/shards/limits.ts';
+import { Admission } from '../../src/service/client/admission.ts';
+import { Emitter } from '../../src/service/emitter.ts';
+import { delayEarlyRemovals } from '../../src/shards/safe-removal.ts';
+import { Scheduler } from '../../src/shards/scheduler.ts';
+import { manualTime, observed } from '../service/fakes.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const TRANSACTION = { id: '', home: 2, deadline: { ms: 100, clockEpoch: 0 }, timeoutMs: 100 };
 

@@ -1,7 +1,7 @@
 /** How a shard that has voted in a migration learns the decision of shard 0. */
 import { expect, test, vi } from 'vitest';
-import { ShardMigration } from '../../src/shards/migration.js';
-import { manualTime, observed } from '../service/fakes.js';
+import { ShardMigration } from '../../src/shards/migration.ts';
+import { manualTime, observed } from '../service/fakes.ts';
 
 test.each([
   ['has left the round without migrating', { round: null, stateVersion: 1, isOpen: true }, ['abortAttempt']],

@@ -1,15 +1,15 @@
 /** Operations of several steps, when one request is slow or fails. */
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { NotApplied } from '../../src/replicated/errors.js';
-import { deadlineIn, pause } from '../../src/service/deadline.js';
-import { Coordinator } from '../../src/shards/coordinator.js';
-import { freeze } from '../../src/shards/freeze.js';
-import { importPages } from '../../src/shards/importer.js';
-import type { Links } from '../../src/shards/links.js';
-import { acceptDataLoss } from '../../src/shards/maintenance.js';
-import { openIfConsistent } from '../../src/shards/opening.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { NotApplied } from '../../src/replicated/errors.ts';
+import { deadlineIn, pause } from '../../src/service/deadline.ts';
+import { Coordinator } from '../../src/shards/coordinator.ts';
+import { freeze } from '../../src/shards/freeze.ts';
+import { importPages } from '../../src/shards/importer.ts';
+import type { Links } from '../../src/shards/links.ts';
+import { acceptDataLoss } from '../../src/shards/maintenance.ts';
+import { openIfConsistent } from '../../src/shards/opening.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 /** Each of these values fills a batch of an import. */
 const LARGE = new Uint8Array(2 ** 18);

@@ -1,11 +1,11 @@
 /** A shard's real commands and queries on one unreplicated state, for unit tests, simulation and model checking. */
-import { CommandRunner, type Context } from '../../src/replicated/command-runner.js';
-import { handlersOf } from '../../src/replicated/definition.js';
-import { decodeCall, decodeCallResult, encodeCall } from '../../src/replicated/log-format.js';
-import { defineSharded, shardedHandlersOf, shardService } from '../../src/replicated/shards/definition.js';
-import { emptyShard, type ShardState } from '../../src/replicated/shards/state.js';
-import type { ShardRequest } from '../../src/shards/links.js';
-import { encodeValue } from '../../src/values/values.js';
+import { CommandRunner, type Context } from '../../src/replicated/command-runner.ts';
+import { handlersOf } from '../../src/replicated/definition.ts';
+import { decodeCall, decodeCallResult, encodeCall } from '../../src/replicated/log-format.ts';
+import { defineSharded, shardedHandlersOf, shardService } from '../../src/replicated/shards/definition.ts';
+import { emptyShard, type ShardState } from '../../src/replicated/shards/state.ts';
+import type { ShardRequest } from '../../src/shards/links.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 /** Each key holds a list. `append` adds one element to each key, or only reads the key if its element is null. */
 const lists = defineSharded({

@@ -1,11 +1,11 @@
 /** How a client's calls wait: for locks, behind each other, and under overload. */
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { shardOf } from '../../src/replicated/shards/store.js';
-import { deadlineIn, pause } from '../../src/service/deadline.js';
-import { Coordinator } from '../../src/shards/coordinator.js';
-import type { Links, ShardRequest } from '../../src/shards/links.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { shardOf } from '../../src/replicated/shards/store.ts';
+import { deadlineIn, pause } from '../../src/service/deadline.ts';
+import { Coordinator } from '../../src/shards/coordinator.ts';
+import type { Links, ShardRequest } from '../../src/shards/links.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const ROUND_TRIP_MS = 10;
 const TRANSACTION = { id: '', home: 2, deadline: { ms: 100, clockEpoch: 0 }, timeoutMs: 100 };

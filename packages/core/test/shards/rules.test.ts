@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { ManualClock } from '../../src/driver/index.js';
-import { areConsistent } from '../../src/replicated/shards/restore-check.js';
-import { shardOf } from '../../src/replicated/shards/store.js';
-import { deadlineIn, interrupted, pause } from '../../src/service/deadline.js';
-import { Coordinator } from '../../src/shards/coordinator.js';
-import type { Links } from '../../src/shards/links.js';
-import { acceptDataLoss } from '../../src/shards/maintenance.js';
-import { Recovery } from '../../src/shards/recovery.js';
-import { decodeValue } from '../../src/values/values.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { ManualClock } from '../../src/driver/index.ts';
+import { areConsistent } from '../../src/replicated/shards/restore-check.ts';
+import { shardOf } from '../../src/replicated/shards/store.ts';
+import { deadlineIn, interrupted, pause } from '../../src/service/deadline.ts';
+import { Coordinator } from '../../src/shards/coordinator.ts';
+import type { Links } from '../../src/shards/links.ts';
+import { acceptDataLoss } from '../../src/shards/maintenance.ts';
+import { Recovery } from '../../src/shards/recovery.ts';
+import { decodeValue } from '../../src/values/values.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const TRANSACTION = { id: '', home: 2, deadline: { ms: 100, clockEpoch: 0 }, timeoutMs: 100 };
 const EXPIRED = { type: 'refused', reason: 'expired' };

@@ -1,12 +1,12 @@
 /** Each shard has its own format level, and one at level 7 may have members that cannot decode Temporal values. */
 import { beforeEach, expect, test } from 'vitest';
-import { HAS_TEMPORAL } from '../../src/replicated/releases/migration-steps.js';
-import { migrateShard } from '../../src/replicated/shards/execution.js';
-import { readValues } from '../../src/replicated/shards/store.js';
-import { SHARD_FORMAT } from '../../src/values/value-format.js';
-import { decodeValue, encodeValue } from '../../src/values/values.js';
-import { NO_TEMPORAL } from '../values/temporal-samples.js';
-import { openShard, PlainShard } from './plain-shard.js';
+import { HAS_TEMPORAL } from '../../src/replicated/releases/migration-steps.ts';
+import { migrateShard } from '../../src/replicated/shards/execution.ts';
+import { readValues } from '../../src/replicated/shards/store.ts';
+import { SHARD_FORMAT } from '../../src/values/value-format.ts';
+import { decodeValue, encodeValue } from '../../src/values/values.ts';
+import { NO_TEMPORAL } from '../values/temporal-samples.ts';
+import { openShard, PlainShard } from './plain-shard.ts';
 
 const TRANSACTION = { id: '', home: 2, deadline: { ms: 100, clockEpoch: 0 }, timeoutMs: 100 };
 

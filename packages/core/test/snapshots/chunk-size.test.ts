@@ -1,6 +1,6 @@
 /** The size of snapshot chunks, on links that a function of the chunk's size describes. */
 import { expect, test } from 'vitest';
-import * as chunks from '../../src/snapshots/index.js';
+import * as chunks from '../../src/snapshots/index.ts';
 
 const OPTIONS = { chunkBytes: 256, maxChunkBytes: 4_096, retryMs: 600 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addCompactionPoint } from '../../src/snapshots/compaction-points.js';
+import { addCompactionPoint } from '../../src/snapshots/compaction-points.ts';
 
 test.each([
   ['one record', () => 1],

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { defaultSnapshotAfterEntries, ManualClock } from '../../src/driver/index.js';
-import { isSnapshotDue, retentionIndex, type SnapshotHead } from '../../src/snapshots/index.js';
+import { defaultSnapshotAfterEntries, ManualClock } from '../../src/driver/index.ts';
+import { isSnapshotDue, retentionIndex, type SnapshotHead } from '../../src/snapshots/index.ts';
 
 /** A log of empty commands, which reaches no limit in bytes. */
 const log = { bytesBetween: () => 0, keepFrom: () => 0 };

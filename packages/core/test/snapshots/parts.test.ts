@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { encodeBackupPart, readParts } from '../../src/snapshots/index.js';
+import { encodeBackupPart, readParts } from '../../src/snapshots/index.ts';
 
 const FORMAT = { kind: 'test', version: 1, wrong: (what) => new Error(what) };
 

@@ -1,6 +1,6 @@
 /** The retransmission of large snapshot chunks. A heartbeat round starts every 100 ms, and its number is its time. */
 import { expect, test } from 'vitest';
-import * as chunks from '../../src/snapshots/index.js';
+import * as chunks from '../../src/snapshots/index.ts';
 
 const OPTIONS = { chunkBytes: 100_000, retryMs: 500 };
 const POINT = { index: 9, term: 1, name: 's', bytes: 1_000_000 } as chunks.SnapshotHead;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ApplyQueue } from '../../src/executor/apply-queue.js';
-import { isFailedRead, requestRewrite, supersedesSnapshot } from '../../src/snapshots/index.js';
+import { ApplyQueue } from '../../src/executor/apply-queue.ts';
+import { isFailedRead, requestRewrite, supersedesSnapshot } from '../../src/snapshots/index.ts';
 
 const newKeeper = () => ({ snapshot: { name: 'a', index: 5, term: 1, bytes: 2 }, outdated: [], taking: null });
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test, vi } from 'vitest';
-import { removeOutdated, type SnapshotState, sha256, snapshotTaken, takeSnapshot } from '../../src/snapshots/index.js';
-import { RETRY_MS, SnapshotTransfer } from './transfer.js';
+import { removeOutdated, type SnapshotState, sha256, snapshotTaken, takeSnapshot } from '../../src/snapshots/index.ts';
+import { RETRY_MS, SnapshotTransfer } from './transfer.ts';
 
 const BYTES = Uint8Array.from({ length: 1_000 }, (_, i) => i * 7);
 const isChunk = (message: object): message is { readonly offset: number; readonly bytes: Uint8Array } =>
@@ -102,7 +102,7 @@ describe('a snapshot from a Byzantine sender', () => {
   test.each(['Node', 'a browser'])('has an immutable digest in %s', async (runtime) => {
     vi.resetModules();
     if (runtime !== 'Node') vi.stubGlobal('process', { ...process, getBuiltinModule: undefined });
-    const { sha256: digest } = await import('../../src/snapshots/index.js');
+    const { sha256: digest } = await import('../../src/snapshots/index.ts');
     vi.unstubAllGlobals();
     const [none, half] = [digest(), digest().update(BYTES.subarray(0, 300))];
     const whole = half.update(BYTES.subarray(300));

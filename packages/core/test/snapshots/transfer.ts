@@ -1,6 +1,6 @@
 /** A sender, a receiver and their disks: the minimal use of `@dsys/core/snapshots` by a protocol. */
 import { MemorySnapshots } from '@dsys/wal';
-import * as chunks from '../../src/snapshots/index.js';
+import * as chunks from '../../src/snapshots/index.ts';
 
 export const RETRY_MS = 100;
 const OPTIONS = { chunkBytes: 64, retryMs: RETRY_MS };

@@ -1,12 +1,12 @@
 /** The direct codec, compared with the `cborg` codec of earlier releases. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Decoder } from '../../src/values/cbor/decoder.js';
-import { Encoder } from '../../src/values/cbor/encoder.js';
-import { Scanner } from '../../src/values/cbor/scanner.js';
-import { CborWriter } from '../../src/values/cbor/writer.js';
-import { decodeValue, encodeValue } from '../../src/values/values.js';
-import * as oracle from './cborg-values.js';
+import { Decoder } from '../../src/values/cbor/decoder.ts';
+import { Encoder } from '../../src/values/cbor/encoder.ts';
+import { Scanner } from '../../src/values/cbor/scanner.ts';
+import { CborWriter } from '../../src/values/cbor/writer.ts';
+import { decodeValue, encodeValue } from '../../src/values/values.ts';
+import * as oracle from './cborg-values.ts';
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const encoded = (value: unknown) => hex(encodeValue(value, 'state', true));

@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { StateSerializer } from '../../src/replicated/state-serializer.js';
-import { ContentHasher } from '../../src/values/cbor/content-hasher.js';
-import { ObjectMap } from '../../src/values/cbor/object-map.js';
-import { fullFormat } from '../../src/values/value-format.js';
-import { copyValue, encodeValue } from '../../src/values/values.js';
+import { StateSerializer } from '../../src/replicated/state-serializer.ts';
+import { ContentHasher } from '../../src/values/cbor/content-hasher.ts';
+import { ObjectMap } from '../../src/values/cbor/object-map.ts';
+import { fullFormat } from '../../src/values/value-format.ts';
+import { copyValue, encodeValue } from '../../src/values/values.ts';
 
 const format = fullFormat([]);
 const checksumOf = async (state: unknown) => (await new StateSerializer({ state, format }).checksums(6))[0]!;

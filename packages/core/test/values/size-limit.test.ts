@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { MAX_COMMAND_BYTES, memberCallLimit, tooLarge } from '../../src/replicated/call-limit.js';
-import { ValueTooLarge } from '../../src/values/value-too-large.js';
-import { encodeValue } from '../../src/values/values.js';
+import { MAX_COMMAND_BYTES, memberCallLimit, tooLarge } from '../../src/replicated/call-limit.ts';
+import { ValueTooLarge } from '../../src/values/value-too-large.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 const encodeWithin = (maxBytes: number, value: unknown) => encodeValue(value, 'value', false, undefined, maxBytes);
 

@@ -2,12 +2,12 @@
 import { runInNewContext } from 'node:vm';
 import { seededRandom, unit } from '@dsys/codec/random';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Decoder } from '../../src/values/cbor/decoder.js';
-import { firstDifference } from '../../src/values/difference.js';
-import { temporalFrom } from '../../src/values/temporal.js';
-import { argumentFormat, fullFormat, SHARD_FORMAT } from '../../src/values/value-format.js';
-import { copyValue, decodeValue, encodeLosslessly, encodeValue, holdsTemporal } from '../../src/values/values.js';
-import { described, NO_TEMPORAL, temporalSamples, temporalValues } from './temporal-samples.js';
+import { Decoder } from '../../src/values/cbor/decoder.ts';
+import { firstDifference } from '../../src/values/difference.ts';
+import { temporalFrom } from '../../src/values/temporal.ts';
+import { argumentFormat, fullFormat, SHARD_FORMAT } from '../../src/values/value-format.ts';
+import { copyValue, decodeValue, encodeLosslessly, encodeValue, holdsTemporal } from '../../src/values/values.ts';
+import { described, NO_TEMPORAL, temporalSamples, temporalValues } from './temporal-samples.ts';
 
 const FORMAT = fullFormat([]);
 const encode = (value: unknown, format = FORMAT): Uint8Array => encodeValue(value, 'state', true, format);

@@ -1,6 +1,6 @@
 /** Registered types and deep values in the codec and in the log. */
 import { describe, expect, test } from 'vitest';
-import { handlersOf } from '../../src/replicated/definition.js';
+import { handlersOf } from '../../src/replicated/definition.ts';
 import {
   decodeSystemCommand,
   decodeUntrustedCall,
@@ -8,13 +8,13 @@ import {
   encodeSystemCommand,
   PAYLOAD_KIND,
   prefixed,
-} from '../../src/replicated/log-format.js';
-import type { SystemCommand } from '../../src/replicated/registry.js';
-import { StateSerializer } from '../../src/replicated/state-serializer.js';
-import { Decoder } from '../../src/values/cbor/decoder.js';
-import { firstDifference } from '../../src/values/difference.js';
-import { fullFormat } from '../../src/values/value-format.js';
-import { encodeValue } from '../../src/values/values.js';
+} from '../../src/replicated/log-format.ts';
+import type { SystemCommand } from '../../src/replicated/registry.ts';
+import { StateSerializer } from '../../src/replicated/state-serializer.ts';
+import { Decoder } from '../../src/values/cbor/decoder.ts';
+import { firstDifference } from '../../src/values/difference.ts';
+import { fullFormat } from '../../src/values/value-format.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 /** Its first byte is its size in memory, in KiB. */
 class Box {

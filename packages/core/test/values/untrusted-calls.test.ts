@@ -7,9 +7,9 @@ import {
   isLevelEntry,
   PAYLOAD_KIND,
   prefixed,
-} from '../../src/replicated/log-format.js';
-import { checkExpansion } from '../../src/values/expansion.js';
-import { encodeValue } from '../../src/values/values.js';
+} from '../../src/replicated/log-format.ts';
+import { checkExpansion } from '../../src/values/expansion.ts';
+import { encodeValue } from '../../src/values/values.ts';
 
 const MIB = 2 ** 20;
 const text = 'x'.repeat(MIB);

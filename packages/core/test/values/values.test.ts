@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decodeCall, PAYLOAD_KIND, prefixed } from '../../src/replicated/log-format.js';
-import { decodeValue, encodeValue } from '../../src/values/values.js';
+import { decodeCall, PAYLOAD_KIND, prefixed } from '../../src/replicated/log-format.ts';
+import { decodeValue, encodeValue } from '../../src/values/values.ts';
 
 const roundTrip = <T>(value: T) => decodeValue(encodeValue(value, 'state', true)) as T;
 

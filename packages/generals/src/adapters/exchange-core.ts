@@ -8,9 +8,9 @@
  * A running node retransmits periodically. A stopped node responds to retransmissions with its decision.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
-import type { Exchange, ExchangeFrame, ExchangeTypes, NodeContext, Turn } from '../asynchronous/exchange.js';
-import { keyOf } from '../json.js';
-import type { Value } from '../synchronous/rounds.js';
+import type { Exchange, ExchangeFrame, ExchangeTypes, NodeContext, Turn } from '../asynchronous/exchange.ts';
+import { keyOf } from '../json.ts';
+import type { Value } from '../synchronous/rounds.ts';
 
 const RESEND_MS = 1000;
 

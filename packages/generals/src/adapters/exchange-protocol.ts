@@ -14,12 +14,12 @@ import {
   writeU8,
 } from '@dsys/codec';
 import type { Protocol, Recovered } from '@dsys/core';
-import type { Exchange, ExchangeFrame, ExchangeOptions, ExchangeTypes } from '../asynchronous/exchange.js';
-import { keyOf, readJson } from '../json.js';
-import type { Value } from '../synchronous/rounds.js';
-import { isValue } from '../validation.js';
-import { ExchangeCore } from './exchange-core.js';
-import { AGREEMENT_BYTES, checkMembers } from './members.js';
+import type { Exchange, ExchangeFrame, ExchangeOptions, ExchangeTypes } from '../asynchronous/exchange.ts';
+import { keyOf, readJson } from '../json.ts';
+import type { Value } from '../synchronous/rounds.ts';
+import { isValue } from '../validation.ts';
+import { ExchangeCore } from './exchange-core.ts';
+import { AGREEMENT_BYTES, checkMembers } from './members.ts';
 
 const VERSION = 1;
 

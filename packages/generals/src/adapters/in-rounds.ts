@@ -9,8 +9,8 @@
 import { integerWithin, isDecodeError, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, ProtocolTypes } from '@dsys/core';
 import { type ApplyWork, type CoreOf, Executor, type Flush, type Host, type Input, type Ref } from '@dsys/core';
-import type { Rounds, Value } from '../synchronous/rounds.js';
-import { checkValues, MAX_NODES } from '../validation.js';
+import type { Rounds, Value } from '../synchronous/rounds.ts';
+import { checkValues, MAX_NODES } from '../validation.ts';
 
 const OPTION_NAMES: OptionNames<InRoundsOptions<ProtocolTypes, Value>> = {
   nodes: true,

@@ -1,5 +1,5 @@
 import { integerWithin, outOfRange, wrongType } from '@dsys/codec';
-import { MAX_NODES } from '../validation.js';
+import { MAX_NODES } from '../validation.ts';
 
 /** Maximum length of an agreement's name, in bytes. */
 export const AGREEMENT_BYTES = 200;

@@ -11,9 +11,9 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { keyOf, readJson } from '../json.js';
-import { AGREEMENT_BYTES } from './members.js';
-import type { RoundFrame } from './rounds-types.js';
+import { keyOf, readJson } from '../json.ts';
+import { AGREEMENT_BYTES } from './members.ts';
+import type { RoundFrame } from './rounds-types.ts';
 
 const VERSION = 1;
 

@@ -11,9 +11,9 @@
  * `docs/decisions/0054-generals-over-a-network.md` has the reasons.
  */
 import type { CoreOf, Input, Output, Ref, Rename } from '@dsys/core';
-import { keyOf } from '../json.js';
-import type { Rounds, Signature, Value } from '../synchronous/rounds.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.js';
+import { keyOf } from '../json.ts';
+import type { Rounds, Signature, Value } from '../synchronous/rounds.ts';
+import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.ts';
 
 /** Immutable plain data. */
 interface NodeState<State, Message, V> {

@@ -1,13 +1,13 @@
 import { integerWithin, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { Protocol, Recovered, Recovery } from '@dsys/core';
-import { keyOf } from '../json.js';
-import type { Rounds, Value } from '../synchronous/rounds.js';
-import { validated } from '../synchronous/validated-protocol.js';
-import { checkNodes, valuesOf } from '../validation.js';
-import { checkMembers } from './members.js';
-import { decodeFrame, encodeFrame } from './rounds-codec.js';
-import { RoundsCore } from './rounds-core.js';
-import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.js';
+import { keyOf } from '../json.ts';
+import type { Rounds, Value } from '../synchronous/rounds.ts';
+import { validated } from '../synchronous/validated-protocol.ts';
+import { checkNodes, valuesOf } from '../validation.ts';
+import { checkMembers } from './members.ts';
+import { decodeFrame, encodeFrame } from './rounds-codec.ts';
+import { RoundsCore } from './rounds-core.ts';
+import type { Keys, RoundFrame, RoundsOptions, RoundsTypes } from './rounds-types.ts';
 
 const OPTION_NAMES: OptionNames<ToProtocolOptions> = { keys: true };
 const NODE_OPTION_NAMES: OptionNames<RoundsOptions> = { agreement: true, nodes: true, input: true, roundMs: true };

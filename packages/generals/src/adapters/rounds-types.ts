@@ -1,5 +1,5 @@
 import type { Ref } from '@dsys/core';
-import type { Value } from '../synchronous/rounds.js';
+import type { Value } from '../synchronous/rounds.ts';
 
 /** A node's options for one agreement under {@link toProtocol}. */
 export interface RoundsOptions<V extends Value = Value> {

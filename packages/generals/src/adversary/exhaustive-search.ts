@@ -10,13 +10,13 @@
  * The totals equal those of running every execution individually.
  */
 import { integerWithin, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { GeneralsError } from '../errors.js';
-import { keyOf } from '../json.js';
-import { Keyring, type Rounds, type SendContext, type Value } from '../synchronous/rounds.js';
-import { type Execution, run } from '../synchronous/run.js';
-import { validated } from '../synchronous/validated-protocol.js';
-import { dueValue, verdictOn } from '../synchronous/verdict.js';
-import { checkNodes, valuesOf } from '../validation.js';
+import { GeneralsError } from '../errors.ts';
+import { keyOf } from '../json.ts';
+import { Keyring, type Rounds, type SendContext, type Value } from '../synchronous/rounds.ts';
+import { type Execution, run } from '../synchronous/run.ts';
+import { validated } from '../synchronous/validated-protocol.ts';
+import { dueValue, verdictOn } from '../synchronous/verdict.ts';
+import { checkNodes, valuesOf } from '../validation.ts';
 
 const OPTION_NAMES: OptionNames<ExploreAllOptions> = { nodes: true, traitors: true, silence: true, limit: true };
 

@@ -6,9 +6,9 @@
  *     2 reports: "0 ordered retreat"      or 1 or 2 is lying.
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { Value } from '../synchronous/rounds.js';
-import { isValue } from '../validation.js';
-import { subsets } from './exhaustive-search.js';
+import type { Value } from '../synchronous/rounds.ts';
+import { isValue } from '../validation.ts';
+import { subsets } from './exhaustive-search.ts';
 
 const OPTION_NAMES: OptionNames<FindSuspectsOptions<Value>> = { nodes: true, traitors: true, testimony: true };
 const REPORT_FIELDS: OptionNames<OrderReport> = { by: true, of: true, order: true, signed: true };

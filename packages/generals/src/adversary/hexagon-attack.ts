@@ -13,11 +13,11 @@
  * Every protocol fails for one of these pairs. Larger clusters are split into three groups of at most f.
  */
 import { assert, integerWithin, type OptionNames, resolveOptions } from '@dsys/codec';
-import { GeneralsError } from '../errors.js';
-import type { Rounds, Value } from '../synchronous/rounds.js';
-import { type Execution, run, type SentMessage } from '../synchronous/run.js';
-import { validated } from '../synchronous/validated-protocol.js';
-import { checkNodes, valuesOf } from '../validation.js';
+import { GeneralsError } from '../errors.ts';
+import type { Rounds, Value } from '../synchronous/rounds.ts';
+import { type Execution, run, type SentMessage } from '../synchronous/run.ts';
+import { validated } from '../synchronous/validated-protocol.ts';
+import { checkNodes, valuesOf } from '../validation.ts';
 
 const OPTION_NAMES: OptionNames<HexagonOptions> = { nodes: true, traitors: true };
 

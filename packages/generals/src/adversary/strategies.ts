@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
 import { below, type Random } from '@dsys/core';
-import type { SendContext, Value } from '../synchronous/rounds.js';
+import type { SendContext, Value } from '../synchronous/rounds.ts';
 
 /** The information available to a traitor when it sends to a loyal general. */
 export interface AdversaryView<Message, V extends Value = Value> extends SendContext<Message, V> {

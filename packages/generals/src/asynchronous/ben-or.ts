@@ -15,8 +15,8 @@
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { below, type Protocol, type Random, seededRandom, split } from '@dsys/core';
-import { protocolOf } from '../adapters/exchange-protocol.js';
-import type { Exchange, ExchangeTypes, Turn } from './exchange.js';
+import { protocolOf } from '../adapters/exchange-protocol.ts';
+import type { Exchange, ExchangeTypes, Turn } from './exchange.ts';
 
 const OPTION_NAMES: OptionNames<BenOrOptions> = { faults: true, kind: true };
 

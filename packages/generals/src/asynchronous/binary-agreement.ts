@@ -14,10 +14,10 @@
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
-import { protocolOf } from '../adapters/exchange-protocol.js';
-import type { Bit } from './ben-or.js';
-import { type CoinShare, type CoinShares, isDealt, openCoin } from './common-coin.js';
-import type { ExchangeTypes, NodeContext, Turn } from './exchange.js';
+import { protocolOf } from '../adapters/exchange-protocol.ts';
+import type { Bit } from './ben-or.ts';
+import { type CoinShare, type CoinShares, isDealt, openCoin } from './common-coin.ts';
+import type { ExchangeTypes, NodeContext, Turn } from './exchange.ts';
 
 const OPTION_NAMES: OptionNames<BinaryAgreementOptions> = { traitors: true };
 

@@ -8,8 +8,8 @@
  * and b. A forgery succeeds with a probability of 1 in 67 million.
  */
 import { integerWithin, type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { MAX_NODES } from '../validation.js';
-import type { Bit } from './ben-or.js';
+import { MAX_NODES } from '../validation.ts';
+import type { Bit } from './ben-or.ts';
 
 const OPTION_NAMES: OptionNames<DealOptions> = { nodes: true, traitors: true, rounds: true, random: true };
 

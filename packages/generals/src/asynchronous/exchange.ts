@@ -6,7 +6,7 @@
  */
 import type { OptionNames } from '@dsys/codec';
 import type { Ref } from '@dsys/core';
-import type { Value } from '../synchronous/rounds.js';
+import type { Value } from '../synchronous/rounds.ts';
 
 export interface Exchange<State, Message, V extends Value, Own extends object = object> {
   readonly name: string;

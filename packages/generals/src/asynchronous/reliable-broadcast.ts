@@ -12,10 +12,10 @@
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
-import { protocolOf } from '../adapters/exchange-protocol.js';
-import type { Value } from '../synchronous/rounds.js';
-import { isValue } from '../validation.js';
-import type { Exchange, ExchangeTypes, Turn } from './exchange.js';
+import { protocolOf } from '../adapters/exchange-protocol.ts';
+import type { Value } from '../synchronous/rounds.ts';
+import { isValue } from '../validation.ts';
+import type { Exchange, ExchangeTypes, Turn } from './exchange.ts';
 
 const OPTION_NAMES: OptionNames<BroadcastOptions> = { traitors: true, sender: true };
 

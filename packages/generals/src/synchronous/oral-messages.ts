@@ -11,10 +11,10 @@
  * order received from 2 and the other lieutenants' reports of it.
  */
 import { integerWithin, type OptionNames, resolveOptions } from '@dsys/codec';
-import { majority } from '../majority.js';
-import { checkValues, isListOfGenerals, isValue, MAX_NODES } from '../validation.js';
-import { COMMANDER, generalsOutside, pathsTo } from './relay-paths.js';
-import type { Rounds, SendContext, Value } from './rounds.js';
+import { majority } from '../majority.ts';
+import { checkValues, isListOfGenerals, isValue, MAX_NODES } from '../validation.ts';
+import { COMMANDER, generalsOutside, pathsTo } from './relay-paths.ts';
+import type { Rounds, SendContext, Value } from './rounds.ts';
 
 const OPTION_NAMES: OptionNames<OralOptions<Value>> = { traitors: true, values: true };
 

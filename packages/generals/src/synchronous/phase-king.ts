@@ -10,9 +10,9 @@
  *     three rounds per phase, n > 3f   values, proposals, king    Berman, Garay and Perry 1989
  */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import { tally } from '../majority.js';
-import { checkValues } from '../validation.js';
-import type { Rounds, Value } from './rounds.js';
+import { tally } from '../majority.ts';
+import { checkValues } from '../validation.ts';
+import type { Rounds, Value } from './rounds.ts';
 
 const OPTION_NAMES: OptionNames<PhaseKingOptions<Value>> = { traitors: true, roundsPerPhase: true, values: true };
 

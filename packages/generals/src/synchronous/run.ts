@@ -1,10 +1,10 @@
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { seededRandom, split } from '@dsys/core';
-import { type Strategy, type StrategyName, strategyOf } from '../adversary/strategies.js';
-import { checkNodes, checkTraitors, valuesOf } from '../validation.js';
-import { Keyring, type Rounds, type Value } from './rounds.js';
-import { validated } from './validated-protocol.js';
-import { dueValue, type Verdict, verdictOn } from './verdict.js';
+import { type Strategy, type StrategyName, strategyOf } from '../adversary/strategies.ts';
+import { checkNodes, checkTraitors, valuesOf } from '../validation.ts';
+import { Keyring, type Rounds, type Value } from './rounds.ts';
+import { validated } from './validated-protocol.ts';
+import { dueValue, type Verdict, verdictOn } from './verdict.ts';
 
 const OPTION_NAMES: OptionNames<RunOptions<unknown>> = {
   nodes: true,

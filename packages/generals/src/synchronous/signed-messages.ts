@@ -12,9 +12,9 @@
  * Two orders prove that the commander is a traitor, so a third is never relayed (Dolev and Strong 1983, §3).
  */
 import { integerWithin, type OptionNames, resolveOptions } from '@dsys/codec';
-import { checkValues, isListOfGenerals, isValue } from '../validation.js';
-import { COMMANDER, generalsOutside, pathsTo } from './relay-paths.js';
-import type { Rounds, SendContext, Signature, Value } from './rounds.js';
+import { checkValues, isListOfGenerals, isValue } from '../validation.ts';
+import { COMMANDER, generalsOutside, pathsTo } from './relay-paths.ts';
+import type { Rounds, SendContext, Signature, Value } from './rounds.ts';
 
 const OPTION_NAMES: OptionNames<SignedOptions<Value>> = { traitors: true, values: true };
 

@@ -1,7 +1,7 @@
 import { wrongType } from '@dsys/codec';
-import { isRecord } from '../json.js';
-import { isValue } from '../validation.js';
-import type { Rounds, Value } from './rounds.js';
+import { isRecord } from '../json.ts';
+import { isValue } from '../validation.ts';
+import type { Rounds, Value } from './rounds.ts';
 
 /**
  * Wraps a protocol so that its results are validated and frozen. States are shared between executions, so modifying one

@@ -1,4 +1,4 @@
-import type { Value } from './rounds.js';
+import type { Value } from './rounds.ts';
 
 /** Whether an execution satisfied agreement and validity. */
 export interface Verdict {

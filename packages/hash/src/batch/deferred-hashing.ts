@@ -19,11 +19,11 @@
  *
  * `docs/decisions/0024-deferred-hashing.md` has the reasons and the rejected alternatives.
  */
-import { copyString } from '../keys/copy-string.js';
-import { hashedLanes } from '../keys/hashed-key.js';
-import { BYTES } from '../xxhash/xxh64-kernel.js';
-import { encode, FEW } from './hash-keys.js';
-import { type Scratch, withScratch } from './scratch.js';
+import { copyString } from '../keys/copy-string.ts';
+import { hashedLanes } from '../keys/hashed-key.ts';
+import { BYTES } from '../xxhash/xxh64-kernel.ts';
+import { encode, FEW } from './hash-keys.ts';
+import { type Scratch, withScratch } from './scratch.ts';
 
 /** A sketch that receives deferred hashes. */
 export interface HashReceiver {

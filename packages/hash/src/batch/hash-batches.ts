@@ -1,14 +1,14 @@
 /** Hashes many keys and delivers the hashes in chunks, so that a sketch can loop over them without a call per key. */
 
-import { withCode } from '../errors.js';
-import { type HashedKey, hash } from '../keys/hashed-key.js';
-import { isUint8Array } from '../keys/is-uint8-array.js';
-import type { Key } from '../keys/key.js';
-import { ofRange } from '../xxhash/xxh64.js';
-import { BATCH, BYTES, CAPACITY } from '../xxhash/xxh64-kernel.js';
-import { hashKeys } from './hash-keys.js';
-import { checkPacked, isPacked, notKeys, type PackedKeys } from './packed-keys.js';
-import { type Scratch, withScratch } from './scratch.js';
+import { withCode } from '../errors.ts';
+import { type HashedKey, hash } from '../keys/hashed-key.ts';
+import { isUint8Array } from '../keys/is-uint8-array.ts';
+import type { Key } from '../keys/key.ts';
+import { ofRange } from '../xxhash/xxh64.ts';
+import { BATCH, BYTES, CAPACITY } from '../xxhash/xxh64-kernel.ts';
+import { hashKeys } from './hash-keys.ts';
+import { checkPacked, isPacked, notKeys, type PackedKeys } from './packed-keys.ts';
+import { type Scratch, withScratch } from './scratch.ts';
 
 /**
  * A batch of keys: an iterable, a 64-bit typed array of integer keys, or packed keys. A key has the same hash in every

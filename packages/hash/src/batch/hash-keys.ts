@@ -10,11 +10,11 @@
  * concatenated and encoded together. The alternatives are slower: 16 ns with `join`, 29 ns with `charCodeAt`, and 52 ns
  * with one `encodeInto` call per key.
  */
-import { type HashedKey, hashedLanes } from '../keys/hashed-key.js';
-import { isUint8Array } from '../keys/is-uint8-array.js';
-import { highOfInteger, type Key, textEncoder } from '../keys/key.js';
-import { BYTES, CAPACITY } from '../xxhash/xxh64-kernel.js';
-import type { Kernel, Scratch } from './scratch.js';
+import { type HashedKey, hashedLanes } from '../keys/hashed-key.ts';
+import { isUint8Array } from '../keys/is-uint8-array.ts';
+import { highOfInteger, type Key, textEncoder } from '../keys/key.ts';
+import { BYTES, CAPACITY } from '../xxhash/xxh64-kernel.ts';
+import type { Kernel, Scratch } from './scratch.ts';
 
 type Keys = ArrayLike<Key | HashedKey>;
 

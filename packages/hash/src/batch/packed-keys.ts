@@ -6,9 +6,9 @@
  *     offsets    0     3     6         11       key i is bytes[offsets[i], offsets[i + 1])
  */
 
-import { withCode } from '../errors.js';
-import { isUint8Array } from '../keys/is-uint8-array.js';
-import { SHORT_STRING } from '../keys/key.js';
+import { withCode } from '../errors.ts';
+import { isUint8Array } from '../keys/is-uint8-array.ts';
+import { SHORT_STRING } from '../keys/key.ts';
 
 /** Keys stored contiguously: key i is `bytes[offsets[i], offsets[i + 1])`, so n keys have n + 1 offsets. */
 export interface PackedKeys {

@@ -2,7 +2,7 @@
  * Scratch buffers for batch hashing. Each buffer serves one batch at a time. If WebAssembly is available, the buffer is
  * a region of the kernel's memory (see `../xxhash/xxh64-kernel.ts`).
  */
-import { BATCH, BYTES, batchKernel, ENDS } from '../xxhash/xxh64-kernel.js';
+import { BATCH, BYTES, batchKernel, ENDS } from '../xxhash/xxh64-kernel.ts';
 
 /** The working memory for one batch. */
 export interface Scratch {

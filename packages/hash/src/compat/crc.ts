@@ -10,8 +10,8 @@
  * Source: Redis Cluster specification, "Key distribution model" and its appendix; RFC 1952 §8 (CRC-32). The standard
  * check values, for the input '123456789', are 0x31c3 and 0xcbf43926.
  */
-import { refuseCallback } from '../errors.js';
-import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, knownString, SHORT_STRING } from '../keys/key.js';
+import { refuseCallback } from '../errors.ts';
+import { byteCount, bytesOf, checkSeed, encodedBytes, type Key, knownString, SHORT_STRING } from '../keys/key.ts';
 
 let table16: Uint16Array | undefined;
 let table32: Int32Array | undefined;

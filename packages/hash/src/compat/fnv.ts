@@ -19,8 +19,8 @@ import {
   knownString,
   SHORT_STRING,
   unusedBits,
-} from '../keys/key.js';
-import { checkOut, result, toBigInt } from '../lanes.js';
+} from '../keys/key.ts';
+import { checkOut, result, toBigInt } from '../lanes.ts';
 
 /**
  * Returns the FNV-1 hash as an unsigned 32-bit integer. Pass `'signed'` to get the results of libmemcached and

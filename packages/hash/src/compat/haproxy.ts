@@ -8,7 +8,7 @@
  * (haproxy list, October 2013). The mix is one of Bob Jenkins' 32-bit integer hashes ("Integer Hash Function", six
  * shifts), times 3221225473, a prime near 3 · 2^30.
  */
-import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
+import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.ts';
 
 /**
  * Returns sdbm, as an unsigned 32-bit integer: HAProxy's default.

@@ -6,7 +6,7 @@
  * Source: P. Hsieh, "Hash functions" (2004-2008). As in twemproxy, the initial value is 0 instead of the key length,
  * and only the third trailing byte can be sign-extended.
  */
-import { type ByteSign, byteCount, bytesOf, type Key, unusedBits } from '../keys/key.js';
+import { type ByteSign, byteCount, bytesOf, type Key, unusedBits } from '../keys/key.ts';
 
 /**
  * Returns SuperFastHash, as an unsigned 32-bit integer. Pass `'signed'` to get the results of twemproxy.

@@ -5,7 +5,7 @@
  * Source: B. Jenkins, "A hash function for hash table lookup" (one-at-a-time) and the reference lookup3.c (May 2006),
  * both public domain. One-at-a-time of 'a' is 0xca2e9442; lookup3 of 'Four score and seven years ago' is 0x17770551.
  */
-import { refuseCallback } from '../errors.js';
+import { refuseCallback } from '../errors.ts';
 import {
   type ByteSign,
   byteCount,
@@ -15,7 +15,7 @@ import {
   type Key,
   SHORT_STRING,
   unusedBits,
-} from '../keys/key.js';
+} from '../keys/key.ts';
 
 /**
  * Returns Jenkins one-at-a-time, as an unsigned 32-bit integer. Pass `'signed'` to get the results of libmemcached and

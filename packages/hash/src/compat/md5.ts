@@ -13,9 +13,9 @@
  *
  * `docs/decisions/0006-own-md5-and-xxh64.md` has the reasons for not using a library.
  */
-import { byteCount, encodedBytes, type Key } from '../keys/key.js';
-import { checkOut } from '../lanes.js';
-import { compress } from './md5-compression.js';
+import { byteCount, encodedBytes, type Key } from '../keys/key.ts';
+import { checkOut } from '../lanes.ts';
+import { compress } from './md5-compression.ts';
 
 /** The longest string that fits into one block together with the padding bit and the 8-byte length. */
 const ONE_BLOCK = 55;

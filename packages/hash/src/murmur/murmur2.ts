@@ -5,10 +5,10 @@
  *
  * Source: A. Appleby, MurmurHash2.cpp (public domain): m = 0x5bd1e995, r = 24; m = 0xc6a4a7935bd1e995, r = 47.
  */
-import { refuseCallback } from '../errors.js';
-import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
-import { checkOut, highOf, lowOf, mulHigh, result, toBigInt } from '../lanes.js';
-import { murmurKernel, putKey } from './murmur-kernel.js';
+import { refuseCallback } from '../errors.ts';
+import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.ts';
+import { checkOut, highOf, lowOf, mulHigh, result, toBigInt } from '../lanes.ts';
+import { murmurKernel, putKey } from './murmur-kernel.ts';
 
 /**
  * Returns the MurmurHash2 of a key as an unsigned 32-bit integer. Kafka's default partitioner uses the seed 0x9747b28c;

@@ -4,10 +4,10 @@
  *
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_128.
  */
-import { refuseCallback } from '../errors.js';
-import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
-import { checkOut, result, toBigInt, wordAt } from '../lanes.js';
-import { fmix32 } from './murmur3.js';
+import { refuseCallback } from '../errors.ts';
+import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.ts';
+import { checkOut, result, toBigInt, wordAt } from '../lanes.ts';
+import { fmix32 } from './murmur3.ts';
 
 const C1 = 0x239b961b;
 const C2 = 0xab0e9789;

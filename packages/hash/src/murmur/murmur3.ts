@@ -5,8 +5,8 @@
  * Source: A. Appleby, MurmurHash3.cpp (public domain), MurmurHash3_x86_32 and fmix32. The hash of the empty input with
  * seed 1 is 0x514e28b7.
  */
-import { refuseCallback } from '../errors.js';
-import { byteCount, checkSeed, encodedBytes, type Key, SHORT_STRING } from '../keys/key.js';
+import { refuseCallback } from '../errors.ts';
+import { byteCount, checkSeed, encodedBytes, type Key, SHORT_STRING } from '../keys/key.ts';
 
 /**
  * Sentinel that `ofShortString` returns for a non-ASCII string. It is outside the int32 range, so no hash equals it.

@@ -1,7 +1,7 @@
-import { abortable } from '../abortable.js';
-import { withCode } from '../errors.js';
-import { isUint8Array } from '../keys/is-uint8-array.js';
-import { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.js';
+import { abortable } from '../abortable.ts';
+import { withCode } from '../errors.ts';
+import { isUint8Array } from '../keys/is-uint8-array.ts';
+import { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.ts';
 
 /** A source of bytes: an array of chunks, a Node stream, an async generator, a web stream (`response.body`). */
 export type ByteChunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array> | ReadableBytes;

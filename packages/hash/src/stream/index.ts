@@ -17,5 +17,5 @@ export {
   type StreamOptions,
   xxh32Stream,
   xxh64Stream,
-} from './hash-stream.js';
-export { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.js';
+} from './hash-stream.ts';
+export { createXxh32, createXxh64, type StreamingHash } from './streaming-hash.ts';

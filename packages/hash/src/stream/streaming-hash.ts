@@ -1,7 +1,7 @@
 import xxhash, { type XXHash, type XXHashAPI } from 'xxhash-wasm';
-import { withCode } from '../errors.js';
-import { isUint8Array } from '../keys/is-uint8-array.js';
-import { checkSeed } from '../keys/key.js';
+import { withCode } from '../errors.ts';
+import { isUint8Array } from '../keys/is-uint8-array.ts';
+import { checkSeed } from '../keys/key.ts';
 
 /** An incremental hash. */
 export interface StreamingHash<T> {

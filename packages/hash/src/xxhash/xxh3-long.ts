@@ -6,8 +6,8 @@
  * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for large inputs)". Seed 0 uses the default secret.
  * For other seeds, deriveSecret() derives a secret from it.
  */
-import { carry, mulHigh, multiply, mulWide, wordAt } from '../lanes.js';
-import { addFolded, addTo, avalanche, borrow, secretBytes } from './xxh3-primitives.js';
+import { carry, mulHigh, multiply, mulWide, wordAt } from '../lanes.ts';
+import { addFolded, addTo, avalanche, borrow, secretBytes } from './xxh3-primitives.ts';
 
 const STRIPE = 64;
 const STRIPES_A_BLOCK = 16;

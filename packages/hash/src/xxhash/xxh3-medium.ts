@@ -6,8 +6,8 @@
  *
  * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for medium inputs)".
  */
-import { carry, mulHigh, wordAt } from '../lanes.js';
-import { addTo, avalanche, borrow, mixInto } from './xxh3-primitives.js';
+import { carry, mulHigh, wordAt } from '../lanes.ts';
+import { addTo, avalanche, borrow, mixInto } from './xxh3-primitives.ts';
 
 /** XXH3-64 of `bytes[start, start + length)` into `out[0..1]`. */
 export function medium64(

@@ -5,7 +5,7 @@
  * Source: xxHash specification 0.2.0, "XXH3 Algorithm Overview": defaultSecret, PRIME_MX1, avalanche(),
  * avalanche_XXH64(), mixStep().
  */
-import { carry, mulHigh, multiply, product, wordAt } from '../lanes.js';
+import { carry, mulHigh, multiply, product, wordAt } from '../lanes.ts';
 
 let defaultSecret: Uint8Array | undefined;
 

@@ -6,8 +6,8 @@
  *
  * Source: xxHash specification 0.2.0, "XXH3 Algorithm Description (for small inputs)", XXH3_64_… and XXH3_128_….
  */
-import { carry, mulHigh, multiply, product, wordAt } from '../lanes.js';
-import { addFolded, addTo, avalanche, avalancheXxh64, borrow, secretBytes } from './xxh3-primitives.js';
+import { carry, mulHigh, multiply, product, wordAt } from '../lanes.ts';
+import { addFolded, addTo, avalanche, avalancheXxh64, borrow, secretBytes } from './xxh3-primitives.ts';
 
 /** XXH3-64 of up to 16 bytes into `out[0..1]`. */
 export function short64(bytes: Uint8Array, length: number, out: Uint32Array, seedLow: number, seedHigh: number): void {

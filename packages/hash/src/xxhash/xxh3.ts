@@ -7,11 +7,11 @@
  * Source: xxHash fast digest algorithm (Yann Collet), specification 0.2.0, "XXH3 Algorithm Overview", with the default
  * secret. XXH3-64 of the empty input is 0x2d06800538d394c2.
  */
-import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.js';
-import { checkOut, highOf, lowOf, result, toBigInt } from '../lanes.js';
-import { long64, long128 } from './xxh3-long.js';
-import { medium64, medium128 } from './xxh3-medium.js';
-import { short64, short128 } from './xxh3-short.js';
+import { byteCount, bytesOf, checkSeed, type Key } from '../keys/key.ts';
+import { checkOut, highOf, lowOf, result, toBigInt } from '../lanes.ts';
+import { long64, long128 } from './xxh3-long.ts';
+import { medium64, medium128 } from './xxh3-medium.ts';
+import { short64, short128 } from './xxh3-short.ts';
 
 /**
  * Returns the XXH3-64 of a key, as an unsigned 64-bit integer. Only the lowest 64 bits of the seed are used.

@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { hashBatches, type KeyBatch, packKeys } from '../../src/batch/index.js';
-import { xxh64 } from '../../src/index.js';
+import { hashBatches, type KeyBatch, packKeys } from '../../src/batch/index.ts';
+import { xxh64 } from '../../src/index.ts';
 
 const never = (): never => {
   throw new Error('visited');

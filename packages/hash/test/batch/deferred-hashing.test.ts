@@ -1,8 +1,8 @@
 /** Deferred keys produce the same hashes in the same order, and each receiver receives only its own. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.js';
-import { xxh64 } from '../../src/index.js';
+import { deferKey, flushKeys, type HashKernel, withHashKernel } from '../../src/batch/index.ts';
+import { xxh64 } from '../../src/index.ts';
 
 /** Takes hashes, and lists them. */
 class Taker {

@@ -7,10 +7,10 @@ import {
   type KeyBatch,
   packKeys,
   withHashKernel,
-} from '../../src/batch/index.js';
-import { type HashedKey, hash, type Key, xxh64 } from '../../src/index.js';
-import { BATCH, CAPACITY } from '../../src/xxhash/xxh64-kernel.js';
-import { anyText, utf8, vectorInput } from '../inputs.js';
+} from '../../src/batch/index.ts';
+import { type HashedKey, hash, type Key, xxh64 } from '../../src/index.ts';
+import { BATCH, CAPACITY } from '../../src/xxhash/xxh64-kernel.ts';
+import { anyText, utf8, vectorInput } from '../inputs.ts';
 
 const KERNELS: readonly HashKernel[] = ['wasm', 'typescript'];
 

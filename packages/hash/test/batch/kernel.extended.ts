@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { kernel, xxh32Kernel } from '../../kernel/kernel.js';
+import { kernel, xxh32Kernel } from '../../kernel/kernel.ts';
 
 test.each([
   ['xxhash/xxh64.bytes.ts', kernel],

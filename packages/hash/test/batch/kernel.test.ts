@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { hashKernel, withHashKernel } from '../../src/batch/index.js';
-import { murmur3_x64_128, xxh32, xxh64 } from '../../src/index.js';
-import { KERNEL } from '../../src/xxhash/xxh64.bytes.js';
+import { hashKernel, withHashKernel } from '../../src/batch/index.ts';
+import { murmur3_x64_128, xxh32, xxh64 } from '../../src/index.ts';
+import { KERNEL } from '../../src/xxhash/xxh64.bytes.ts';
 
 /** The part of WebAssembly that is missing from Node's types. */
 interface ModuleClass {
@@ -52,7 +52,7 @@ describe('where there is no WebAssembly', () => {
   ])('%s, TypeScript hashes, and asking for WebAssembly says so', async (_, WebAssembly) => {
     vi.stubGlobal('WebAssembly', WebAssembly);
     vi.resetModules();
-    const fresh = await import('../../src/batch/index.js');
+    const fresh = await import('../../src/batch/index.ts');
     expect(fresh.hashKernel()).toBe('typescript');
     fresh.hashBatches(['a', 'b', 'c', 'd'], (lanes) => {
       expect((BigInt(lanes[7]!) << 32n) | BigInt(lanes[6]!)).toBe(xxh64('d'));
@@ -74,9 +74,9 @@ test('an engine without the string builtins uses WebAssembly, and computes the s
   vi.stubGlobal('WebAssembly', { Module: OldModule, Instance });
   vi.resetModules();
   try {
-    const fresh = await import('../../src/index.js');
+    const fresh = await import('../../src/index.ts');
     expect(keys.map((key) => [fresh.xxh32(key), fresh.xxh64(key), fresh.murmur3_x64_128(key)])).toEqual(expected);
-    expect((await import('../../src/batch/index.js')).hashKernel()).toBe('wasm');
+    expect((await import('../../src/batch/index.ts')).hashKernel()).toBe('wasm');
   } finally {
     vi.unstubAllGlobals();
     vi.resetModules();

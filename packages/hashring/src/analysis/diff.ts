@@ -1,11 +1,11 @@
-import { outOfRange, RingError, resolveStructureOptions, wrongType } from '../errors.js';
-import type { RingNode } from '../node.js';
-import { type NodeOrder, preferenceList } from '../preference.js';
-import type { RingDialect } from '../ring/dialect.js';
-import type { PointTable } from '../ring/points.js';
-import { sweep } from '../ring/sweep.js';
-import type { Roster } from '../roster.js';
-import { copiesOf, MigrationPlan, type PlanRange } from './plan.js';
+import { outOfRange, RingError, resolveStructureOptions, wrongType } from '../errors.ts';
+import type { RingNode } from '../node.ts';
+import { type NodeOrder, preferenceList } from '../preference.ts';
+import type { RingDialect } from '../ring/dialect.ts';
+import type { PointTable } from '../ring/points.ts';
+import { sweep } from '../ring/sweep.ts';
+import type { Roster } from '../roster.ts';
+import { copiesOf, MigrationPlan, type PlanRange } from './plan.ts';
 
 /** Options for {@link diff}. */
 export interface DiffOptions {

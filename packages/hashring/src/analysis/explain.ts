@@ -1,9 +1,9 @@
-import { outOfRange } from '../errors.js';
-import type { RingNode } from '../node.js';
-import type { Key, RingDialect } from '../ring/dialect.js';
-import type { PointTable } from '../ring/points.js';
-import type { Walk } from '../ring/walk.js';
-import type { Roster } from '../roster.js';
+import { outOfRange } from '../errors.ts';
+import type { RingNode } from '../node.ts';
+import type { Key, RingDialect } from '../ring/dialect.ts';
+import type { PointTable } from '../ring/points.ts';
+import type { Walk } from '../ring/walk.ts';
+import type { Roster } from '../roster.ts';
 
 /** A point (virtual node) on a ring. */
 export interface RingPoint<N extends RingNode = RingNode> {

@@ -1,7 +1,7 @@
-import type { Member, RingNode } from '../node.js';
-import { CIRCLE } from '../ring/points.js';
-import { type Placed, sweep } from '../ring/sweep.js';
-import type { Roster } from '../roster.js';
+import type { Member, RingNode } from '../node.ts';
+import { CIRCLE } from '../ring/points.ts';
+import { type Placed, sweep } from '../ring/sweep.ts';
+import type { Roster } from '../roster.ts';
 
 /** The exact distribution of the key space over nodes and zones. */
 export interface Ownership<N extends RingNode = RingNode> {

@@ -1,10 +1,10 @@
 import { Printable, type PrintedForm } from '@dsys/codec';
-import { expectJson, resolveStructureOptions } from '../errors.js';
-import { compareUtf8 } from '../node.js';
-import { defaultDialect } from '../ring/default-dialect.js';
-import type { Key, RingDialect } from '../ring/dialect.js';
-import { CIRCLE } from '../ring/points.js';
-import { checkDialect } from '../ring/ring-bytes.js';
+import { expectJson, resolveStructureOptions } from '../errors.ts';
+import { compareUtf8 } from '../node.ts';
+import { defaultDialect } from '../ring/default-dialect.ts';
+import type { Key, RingDialect } from '../ring/dialect.ts';
+import { CIRCLE } from '../ring/points.ts';
+import { checkDialect } from '../ring/ring-bytes.ts';
 
 /** A range of positions, `[start, end)`, whose replicas change. */
 export interface PlanRange {

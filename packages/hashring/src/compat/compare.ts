@@ -1,13 +1,13 @@
 import { xxh64Lanes } from '@dsys/hash';
-import type { Flow } from '../analysis/plan.js';
-import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
-import { idOf, type RingNode } from '../node.js';
-import type { Placement } from '../placement.js';
-import type { Key, RingDialect } from '../ring/dialect.js';
-import { CIRCLE } from '../ring/points.js';
-import { Ring } from '../ring/ring.js';
-import { summarize } from './comparison-labels.js';
-import { type Difference, differencesOf, keyHashOf } from './differences.js';
+import type { Flow } from '../analysis/plan.ts';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.ts';
+import { idOf, type RingNode } from '../node.ts';
+import type { Placement } from '../placement.ts';
+import type { Key, RingDialect } from '../ring/dialect.ts';
+import { CIRCLE } from '../ring/points.ts';
+import { Ring } from '../ring/ring.ts';
+import { summarize } from './comparison-labels.ts';
+import { type Difference, differencesOf, keyHashOf } from './differences.ts';
 
 /**
  * A placement to compare: a dialect, or a function that builds a strategy, such as `(nodes) => EnvoyMaglev.of(nodes)`.

@@ -1,5 +1,5 @@
-import type { Comparison } from './compare.js';
-import type { Difference } from './differences.js';
+import type { Comparison } from './compare.ts';
+import type { Difference } from './differences.ts';
 
 /** Summarizes a comparison: the fraction of keys that move, and the reasons. */
 export function summarize(a: string, b: string, found: Omit<Comparison, 'sentence'>, nodeCount: number): string {

@@ -1,8 +1,8 @@
-import type { Member } from '../node.js';
-import { defaultDialect } from '../ring/default-dialect.js';
-import type { RingDialect } from '../ring/dialect.js';
-import type { Ring } from '../ring/ring.js';
-import type { CompatDialect, DialectRules } from './rules.js';
+import type { Member } from '../node.ts';
+import { defaultDialect } from '../ring/default-dialect.ts';
+import type { RingDialect } from '../ring/dialect.ts';
+import type { Ring } from '../ring/ring.ts';
+import type { CompatDialect, DialectRules } from './rules.ts';
 
 /** A rule in which two presets differ. `a` and `b` describe the rule of each. */
 export type Difference =

@@ -1,9 +1,9 @@
 import { murmur64aLanes, xxh64Lanes } from '@dsys/hash';
-import { outOfRange, resolveStructureOptions } from '../errors.js';
-import type { Member } from '../node.js';
-import type { Key } from '../ring/dialect.js';
-import { checkPointCount } from '../ring/points.js';
-import { type CompatDialect, fixedPoints } from './rules.js';
+import { outOfRange, resolveStructureOptions } from '../errors.ts';
+import type { Member } from '../node.ts';
+import type { Key } from '../ring/dialect.ts';
+import { checkPointCount } from '../ring/points.ts';
+import { type CompatDialect, fixedPoints } from './rules.ts';
 
 /** The options of Envoy's `RingHashLbConfig`. */
 export interface EnvoyRingOptions {

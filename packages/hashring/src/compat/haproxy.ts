@@ -1,8 +1,8 @@
 import { crc32, djb2, haproxyAvalanche, sdbm, wt6, xxh64 } from '@dsys/hash';
-import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
-import type { Key } from '../ring/dialect.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { type CompatDialect, fixedPoints } from './rules.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.ts';
+import type { Key } from '../ring/dialect.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { type CompatDialect, fixedPoints } from './rules.ts';
 
 /** The functions of `hash-type consistent FUNCTION`. */
 export type HaproxyHash = 'sdbm' | 'djb2' | 'wt6' | 'crc32';

@@ -1,5 +1,5 @@
 import { isUint8Array } from '@dsys/codec';
-import type { Key } from '../ring/dialect.js';
+import type { Key } from '../ring/dialect.ts';
 
 /**
  * Returns a key's hash tag: the text between two delimiters. Keys with the same tag are assigned to the same node.

@@ -5,22 +5,22 @@
  * separate strategies. The documentation of each names the program version that it matches, its known defects, and how
  * to migrate away from it.
  */
-export { type CompareOptions, type Comparison, compare, type Preset } from './compare.js';
-export type { Difference } from './differences.js';
-export { EnvoyMaglev, type EnvoyMaglevOptions } from './envoy-maglev.js';
-export { type EnvoyRingOptions, envoyRing } from './envoy-ring.js';
-export { type HaproxyHash, type HaproxyOptions, haproxy } from './haproxy.js';
-export { type KafkaClient, KafkaPartitions, kafkaPartition, type RecordKey } from './kafka.js';
-export type { LibmemcachedHash, TwemproxyHash } from './libhashkit.js';
-export { libketama } from './libketama.js';
-export { type LibmemcachedOptions, libmemcached, libmemcachedWeighted } from './libmemcached.js';
-export { nginx } from './nginx.js';
-export { type NpmDialectOptions, npmHashringDialect } from './npm-dialect.js';
-export type { NpmAlgorithm, NpmDigest } from './npm-digest.js';
-export { NpmHashring, npmHashring } from './npm-hashring.js';
-export type { NpmHashringOptions } from './npm-options.js';
-export type { NpmServer, NpmServerObject, NpmServerOptions, NpmServers } from './npm-servers.js';
-export { pythonHashRing, uhashring } from './python.js';
+export { type CompareOptions, type Comparison, compare, type Preset } from './compare.ts';
+export type { Difference } from './differences.ts';
+export { EnvoyMaglev, type EnvoyMaglevOptions } from './envoy-maglev.ts';
+export { type EnvoyRingOptions, envoyRing } from './envoy-ring.ts';
+export { type HaproxyHash, type HaproxyOptions, haproxy } from './haproxy.ts';
+export { type KafkaClient, KafkaPartitions, kafkaPartition, type RecordKey } from './kafka.ts';
+export type { LibmemcachedHash, TwemproxyHash } from './libhashkit.ts';
+export { libketama } from './libketama.ts';
+export { type LibmemcachedOptions, libmemcached, libmemcachedWeighted } from './libmemcached.ts';
+export { nginx } from './nginx.ts';
+export { type NpmDialectOptions, npmHashringDialect } from './npm-dialect.ts';
+export type { NpmAlgorithm, NpmDigest } from './npm-digest.ts';
+export { NpmHashring, npmHashring } from './npm-hashring.ts';
+export type { NpmHashringOptions } from './npm-options.ts';
+export type { NpmServer, NpmServerObject, NpmServerOptions, NpmServers } from './npm-servers.ts';
+export { pythonHashRing, uhashring } from './python.ts';
 export {
   evenSlots,
   keySlot,
@@ -29,8 +29,8 @@ export {
   type SlotMove,
   type SlotNode,
   type SlotRange,
-} from './redis-cluster.js';
-export type { CompatDialect, DialectRules } from './rules.js';
-export { nodesOf, type Server, type ServerNode } from './servers.js';
-export { type SpymemcachedOptions, spymemcached } from './spymemcached.js';
-export { type TwemproxyOptions, twemproxy } from './twemproxy.js';
+} from './redis-cluster.ts';
+export type { CompatDialect, DialectRules } from './rules.ts';
+export { nodesOf, type Server, type ServerNode } from './servers.ts';
+export { type SpymemcachedOptions, spymemcached } from './spymemcached.ts';
+export { type TwemproxyOptions, twemproxy } from './twemproxy.ts';

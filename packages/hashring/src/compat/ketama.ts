@@ -1,5 +1,5 @@
 import { keyBytes, md5Lanes, md5Word } from '@dsys/hash';
-import type { Key } from '../ring/dialect.js';
+import type { Key } from '../ring/dialect.ts';
 
 /**
  * Computes ketama points (Richard Jones, last.fm, 2007): hash `label-0`, `label-1` … with MD5 and read each

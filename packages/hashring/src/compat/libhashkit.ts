@@ -13,9 +13,9 @@ import {
   murmur2,
   murmur3_x86_32,
 } from '@dsys/hash';
-import { outOfRange } from '../errors.js';
-import type { Key } from '../ring/dialect.js';
-import { MD5_KEY, md5Position } from './ketama.js';
+import { outOfRange } from '../errors.ts';
+import type { Key } from '../ring/dialect.ts';
+import { MD5_KEY, md5Position } from './ketama.ts';
 
 /**
  * The key hashes of libhashkit, used by libmemcached and copied by twemproxy. Several have misleading names:

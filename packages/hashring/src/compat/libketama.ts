@@ -1,7 +1,7 @@
-import { withMinPoints } from '../ring/point-limit.js';
-import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { libketamaDigests, minKetamaPoints, sharesOf } from './point-count.js';
-import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.ts';
+import { libketamaDigests, minKetamaPoints, sharesOf } from './point-count.ts';
+import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.ts';
 
 /**
  * The dialect of RJ's libketama (commit 18cf9a7), the original ketama, and of the PHP, Lua, Python and Erlang bindings

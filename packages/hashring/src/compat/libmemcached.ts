@@ -1,12 +1,12 @@
 import type { ByteSign } from '@dsys/hash';
-import { resolveStructureOptions } from '../errors.js';
-import type { Member } from '../node.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { shortAddress } from './address.js';
-import { ketamaPoints, MD5_POINTS } from './ketama.js';
-import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from './libhashkit.js';
-import { float32Digests, minKetamaPoints, sharesOf } from './point-count.js';
-import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
+import { resolveStructureOptions } from '../errors.ts';
+import type { Member } from '../node.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { shortAddress } from './address.ts';
+import { ketamaPoints, MD5_POINTS } from './ketama.ts';
+import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from './libhashkit.ts';
+import { float32Digests, minKetamaPoints, sharesOf } from './point-count.ts';
+import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.ts';
 
 /** Options for {@link libmemcached} and {@link libmemcachedWeighted}. */
 export interface LibmemcachedOptions {

@@ -1,7 +1,7 @@
 import { crc32 } from '@dsys/hash';
-import type { Member } from '../node.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { type CompatDialect, fixedPoints } from './rules.js';
+import type { Member } from '../node.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { type CompatDialect, fixedPoints } from './rules.ts';
 
 /**
  * nginx (1.22.1), `upstream { hash KEY consistent; }`. Perl's Cache::Memcached::Fast uses the same ring. Each point is

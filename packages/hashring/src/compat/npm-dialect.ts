@@ -1,8 +1,8 @@
-import { outOfRange, resolveStructureOptions } from '../errors.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { minMeanDigests, npmHashringDigests, sharesOf } from './point-count.js';
-import { type CompatDialect, fixedPoints } from './rules.js';
+import { outOfRange, resolveStructureOptions } from '../errors.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.ts';
+import { minMeanDigests, npmHashringDigests, sharesOf } from './point-count.ts';
+import { type CompatDialect, fixedPoints } from './rules.ts';
 
 /** The npm `hashring` options that affect key placement. */
 export interface NpmDialectOptions {

@@ -1,5 +1,5 @@
 import { md5, md5Lanes, md5Word } from '@dsys/hash';
-import { wrongType } from '../errors.js';
+import { wrongType } from '../errors.ts';
 
 /** The result of a digest function for npm `hashring`: bytes, or text whose characters are the bytes. */
 export type NpmDigest = ArrayLike<number> | string;

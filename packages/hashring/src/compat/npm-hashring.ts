@@ -1,11 +1,11 @@
 import { checkOneArgument, Printable, type PrintedForm } from '@dsys/codec';
-import { resolveStructureOptions, wrongType } from '../errors.js';
-import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.js';
-import { LookupCache } from './npm-cache.js';
-import { type Digester, digesterOf, type NpmAlgorithm } from './npm-digest.js';
-import { countOption, type NpmHashringOptions, OPTION_NAMES, replicasOf } from './npm-options.js';
-import { mergeServers, type NpmServer, type NpmServers, parseServers, vnodesOf } from './npm-servers.js';
-import { npmHashringDigests } from './point-count.js';
+import { resolveStructureOptions, wrongType } from '../errors.ts';
+import { checkPointCount, type PointTable, runOf, tableOf } from '../ring/points.ts';
+import { LookupCache } from './npm-cache.ts';
+import { type Digester, digesterOf, type NpmAlgorithm } from './npm-digest.ts';
+import { countOption, type NpmHashringOptions, OPTION_NAMES, replicasOf } from './npm-options.ts';
+import { mergeServers, type NpmServer, type NpmServers, parseServers, vnodesOf } from './npm-servers.ts';
+import { npmHashringDigests } from './point-count.ts';
 
 /**
  * A drop-in replacement for npm `hashring` 3.2.0, with the same constructor, methods and key placement.

@@ -1,5 +1,5 @@
 import type { OptionNames } from '@dsys/codec';
-import { outOfRange } from '../errors.js';
+import { outOfRange } from '../errors.ts';
 
 /** The third argument of npm `hashring`. */
 export interface NpmHashringOptions {

@@ -1,4 +1,4 @@
-import { checkTrimmed } from '../node.js';
+import { checkTrimmed } from '../node.ts';
 
 /**
  * The servers that npm `hashring` accepts: a list of strings or objects, one string, or an object from server to

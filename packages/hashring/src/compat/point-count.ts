@@ -1,4 +1,4 @@
-import type { Member } from '../node.js';
+import type { Member } from '../node.ts';
 
 /**
  * Computes the number of points of a server. All ketama clients use the same formula: a server gets the fraction w / W

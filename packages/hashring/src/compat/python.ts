@@ -1,7 +1,7 @@
-import { withMinPoints } from '../ring/point-limit.js';
-import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { hashRingDigests, minKetamaPoints, minMeanDigests, sharesOf, uhashringDigests } from './point-count.js';
-import { type CompatDialect, fixedPoints } from './rules.js';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.ts';
+import { hashRingDigests, minKetamaPoints, minMeanDigests, sharesOf, uhashringDigests } from './point-count.ts';
+import { type CompatDialect, fixedPoints } from './rules.ts';
 
 /**
  * Python's hash_ring (Doist, commit 22c91ce): ketama with three points per digest instead of four.

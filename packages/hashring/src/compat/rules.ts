@@ -1,4 +1,4 @@
-import type { RingDialect } from '../ring/dialect.js';
+import type { RingDialect } from '../ring/dialect.ts';
 
 /** A description of a dialect's rules, which {@link compare} uses to explain differences. */
 export interface DialectRules {

@@ -1,5 +1,5 @@
-import { wrongType } from '../errors.js';
-import { checkTrimmed, type RingNodeObject } from '../node.js';
+import { wrongType } from '../errors.ts';
+import { checkTrimmed, type RingNodeObject } from '../node.ts';
 
 /** A server in the configuration of a client or proxy. */
 export interface Server {

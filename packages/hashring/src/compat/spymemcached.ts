@@ -1,10 +1,10 @@
-import { resolveStructureOptions } from '../errors.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { fullAddress } from './address.js';
-import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.js';
-import { weightedPoints } from './libmemcached.js';
-import { minKetamaPoints } from './point-count.js';
-import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
+import { resolveStructureOptions } from '../errors.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { fullAddress } from './address.ts';
+import { ketamaPoints, MD5_KEY, MD5_POINTS, md5Position } from './ketama.ts';
+import { weightedPoints } from './libmemcached.ts';
+import { minKetamaPoints } from './point-count.ts';
+import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.ts';
 
 /** Options of `spymemcached`. */
 export interface SpymemcachedOptions {

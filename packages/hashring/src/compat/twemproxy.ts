@@ -1,15 +1,15 @@
 import { isUint8Array } from '@dsys/codec';
 import { type ByteSign, keyBytes } from '@dsys/hash';
-import { outOfRange, resolveStructureOptions } from '../errors.js';
-import { compareUtf8, type Member } from '../node.js';
-import type { Key } from '../ring/dialect.js';
-import { withMinPoints } from '../ring/point-limit.js';
-import { taggedPart } from './hash-tag.js';
-import { MD5_POINTS } from './ketama.js';
-import { hashNamed, TWEMPROXY_HASHES, type TwemproxyHash } from './libhashkit.js';
-import { weightedPoints } from './libmemcached.js';
-import { minKetamaPoints } from './point-count.js';
-import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.js';
+import { outOfRange, resolveStructureOptions } from '../errors.ts';
+import { compareUtf8, type Member } from '../node.ts';
+import type { Key } from '../ring/dialect.ts';
+import { withMinPoints } from '../ring/point-limit.ts';
+import { taggedPart } from './hash-tag.ts';
+import { MD5_POINTS } from './ketama.ts';
+import { hashNamed, TWEMPROXY_HASHES, type TwemproxyHash } from './libhashkit.ts';
+import { weightedPoints } from './libmemcached.ts';
+import { minKetamaPoints } from './point-count.ts';
+import { type CompatDialect, fixedPoints, INTEGER_WEIGHTS } from './rules.ts';
 
 /** The settings of a pool in nutcracker.yml. */
 export interface TwemproxyOptions {

@@ -2,8 +2,8 @@
  * Runs callbacks under a timeout. Each attempt ends exactly once, and a later result is ignored. It is also *released*
  * exactly once: when it ends or, if it has returned with holds, when the last hold is released.
  */
-import { PoolError } from './errors.js';
-import type { PoolClock } from './options.js';
+import { PoolError } from './errors.ts';
+import type { PoolClock } from './options.ts';
 
 export type AttemptOutcome = 'returned' | 'threw' | 'timeout' | 'aborted';
 /** Receives the callback's value if it `returned`, and otherwise an error. */

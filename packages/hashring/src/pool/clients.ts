@@ -5,11 +5,11 @@
  * Every client is closed once: `open` either stores it, and it is retired later, or has timed out and closes it on
  * arrival.
  */
-import type { RingNode } from '../node.js';
-import { Attempts, type OnEnd } from './attempts.js';
-import { PoolError } from './errors.js';
-import type { RunSettings, Settings } from './options.js';
-import type { RunContext } from './types.js';
+import type { RingNode } from '../node.ts';
+import { Attempts, type OnEnd } from './attempts.ts';
+import { PoolError } from './errors.ts';
+import type { RunSettings, Settings } from './options.ts';
+import type { RunContext } from './types.ts';
 
 interface Owner<N> {
   readonly node: N;

@@ -2,7 +2,7 @@
  * Tells the errors of a node that cannot serve from those of one request. Clients share no convention, so this lists
  * their errors. `test/pool/recorded-errors.ts` has what each client threw, with its version.
  */
-import { PoolError } from './errors.js';
+import { PoolError } from './errors.ts';
 
 /** A field of an error, and the values of it that identify a failure. */
 type Pattern = readonly [field: 'code' | 'codeName' | 'name' | 'message' | 'syscall', values: RegExp];

@@ -2,10 +2,10 @@
  * Tracks removed endpoints until their clients have closed. Their calls have `drainTimeoutMs` to end, but only while
  * the node is not listed: a node that returns unchanged keeps its streams, and they get a new deadline if it leaves again.
  */
-import { idOf, type RingNode } from '../node.js';
-import type { Endpoint } from './endpoint.js';
-import { isSameAddress } from './node-list.js';
-import type { Settings } from './options.js';
+import { idOf, type RingNode } from '../node.ts';
+import type { Endpoint } from './endpoint.ts';
+import { isSameAddress } from './node-list.ts';
+import type { Settings } from './options.ts';
 
 /** The address fields of the listed nodes, by ID. */
 export type Addresses = ReadonlyMap<string, unknown[]>;

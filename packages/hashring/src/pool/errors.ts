@@ -1,5 +1,5 @@
 import { BrandedError, describeCauses } from '@dsys/codec';
-import { withoutCredentials } from './passwords.js';
+import { withoutCredentials } from './passwords.ts';
 
 /** The stable code of a {@link PoolError}. It describes the last attempt, which was sent only if it is `timeout`. */
 export type PoolErrorCode =

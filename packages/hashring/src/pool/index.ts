@@ -4,10 +4,10 @@
  *
  * @module
  */
-export { isConnectionError } from './connection-errors.js';
-export { PoolError, type PoolErrorCode } from './errors.js';
-export type { NodeSource, PoolClock, PoolOptions, RunOptions } from './options.js';
-export { openPool } from './pool.js';
+export { isConnectionError } from './connection-errors.ts';
+export { PoolError, type PoolErrorCode } from './errors.ts';
+export type { NodeSource, PoolClock, PoolOptions, RunOptions } from './options.ts';
+export { openPool } from './pool.ts';
 export type {
   CallContext,
   GroupResult,
@@ -17,4 +17,4 @@ export type {
   PoolEvents,
   PoolStatus,
   RunContext,
-} from './types.js';
+} from './types.ts';

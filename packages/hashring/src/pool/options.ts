@@ -1,11 +1,11 @@
 import { resolveOptions } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { outOfRange, resolveStructureOptions, wrongType } from '../errors.js';
-import type { RingNode } from '../node.js';
-import type { Placement } from '../placement.js';
-import { type BoundedOptions, epsilonOf } from '../strategies/bounded.js';
-import { isConnectionError } from './connection-errors.js';
-import type { CallContext } from './types.js';
+import { outOfRange, resolveStructureOptions, wrongType } from '../errors.ts';
+import type { RingNode } from '../node.ts';
+import type { Placement } from '../placement.ts';
+import { type BoundedOptions, epsilonOf } from '../strategies/bounded.ts';
+import { isConnectionError } from './connection-errors.ts';
+import type { CallContext } from './types.ts';
 
 /** A list of nodes, an async iterable of lists such as `kv.discover(name)`, or a function that the pool polls. */
 export type NodeSource<N extends RingNode> =

@@ -14,9 +14,9 @@
  * because a URL that hangs on every node looks the same.
  */
 import { copyString } from '@dsys/hash';
-import type { Key } from '../ring/dialect.js';
-import type { PoolClock } from './options.js';
-import type { NodeState } from './types.js';
+import type { Key } from '../ring/dialect.ts';
+import type { PoolClock } from './options.ts';
+import type { NodeState } from './types.ts';
 
 /** Number of timeouts that make a node slow, if they are consecutive, or congested, within two periods. */
 const SLOW_TIMEOUTS = 3;

@@ -1,9 +1,9 @@
 /** Recognizes a node list that repeats the last one, as most polls do, so that the pool can keep its placement. */
-import { idOf, type RingNode } from '../node.js';
-import type { Placement } from '../placement.js';
-import { Ring } from '../ring/ring.js';
-import type { Roster } from '../roster.js';
-import { addressFields, isSameAddress, placedNodes, placedWeight } from './node-list.js';
+import { idOf, type RingNode } from '../node.ts';
+import type { Placement } from '../placement.ts';
+import { Ring } from '../ring/ring.ts';
+import type { Roster } from '../roster.ts';
+import { addressFields, isSameAddress, placedNodes, placedWeight } from './node-list.ts';
 
 /** The strategies, other than rings, that sort their nodes by ID. */
 const SORTING_STRATEGIES = ['rendezvous', 'maglev', 'envoy-maglev'];

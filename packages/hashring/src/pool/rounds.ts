@@ -4,8 +4,8 @@
  * of calls. Successes between two rounds count for the second, so occasional failures do not add up.
  */
 import { copyString } from '@dsys/hash';
-import type { Key } from '../ring/dialect.js';
-import type { PoolClock } from './options.js';
+import type { Key } from '../ring/dialect.ts';
+import type { PoolClock } from './options.ts';
 
 interface RoundSettings {
   readonly clock: PoolClock;

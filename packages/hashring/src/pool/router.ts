@@ -1,15 +1,15 @@
 /** Chooses the node for a call. A router belongs to one node list, and health never changes its placement. */
 
-import { taggedPart } from '../compat/hash-tag.js';
-import { outOfRange } from '../errors.js';
-import { idOf, type RingNode, weightOf } from '../node.js';
-import type { Placement, Ranked } from '../placement.js';
-import type { Key } from '../ring/dialect.js';
-import { boundedCapacity } from '../strategies/bounded.js';
-import type { Endpoint } from './endpoint.js';
-import { describeError, PoolError } from './errors.js';
-import type { Settings } from './options.js';
-import type { FailoverThrottle } from './overload.js';
+import { taggedPart } from '../compat/hash-tag.ts';
+import { outOfRange } from '../errors.ts';
+import { idOf, type RingNode, weightOf } from '../node.ts';
+import type { Placement, Ranked } from '../placement.ts';
+import type { Key } from '../ring/dialect.ts';
+import { boundedCapacity } from '../strategies/bounded.ts';
+import type { Endpoint } from './endpoint.ts';
+import { describeError, PoolError } from './errors.ts';
+import type { Settings } from './options.ts';
+import type { FailoverThrottle } from './overload.ts';
 
 /** Number of rejected nodes after which a lookup checks whether any node qualifies. */
 const LONG_WALK = 16;

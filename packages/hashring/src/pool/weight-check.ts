@@ -3,10 +3,10 @@
  * refuse the list that replaces a server, and the pool would keep calling the removed one. A pool therefore refuses only
  * its first list, and only for its weights and options. Decision 94 has the measurements behind the bounds.
  */
-import type { RingNode } from '../node.js';
-import type { RingParts } from '../ring/core-ring.js';
-import { defaultDialect } from '../ring/default-dialect.js';
-import { imbalanceOf, meanWeightOf, weightUnitError, withWeightCheck } from '../ring/weight-scale.js';
+import type { RingNode } from '../node.ts';
+import type { RingParts } from '../ring/core-ring.ts';
+import { defaultDialect } from '../ring/default-dialect.ts';
+import { imbalanceOf, meanWeightOf, weightUnitError, withWeightCheck } from '../ring/weight-scale.ts';
 
 declare const console: { warn(message: string): void };
 

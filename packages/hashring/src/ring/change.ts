@@ -1,8 +1,8 @@
-import { ownershipOf, sharesOf } from '../analysis/ownership.js';
-import { compareUtf8, type RingNode } from '../node.js';
-import type { Roster } from '../roster.js';
-import { CIRCLE } from './points.js';
-import { type Placed, sweep } from './sweep.js';
+import { ownershipOf, sharesOf } from '../analysis/ownership.ts';
+import { compareUtf8, type RingNode } from '../node.ts';
+import type { Roster } from '../roster.ts';
+import { CIRCLE } from './points.ts';
+import { type Placed, sweep } from './sweep.ts';
 
 /**
  * An atomic membership change. Removals are applied first, then weights, then additions, so one change can replace a

@@ -1,8 +1,8 @@
 import { xxh32, xxh32Series } from '@dsys/hash';
-import { MAX_WEIGHT } from '../node.js';
-import { RING_SEED, type RingDialect } from './dialect.js';
-import { withMinPoints } from './point-limit.js';
-import { checkPointCount } from './points.js';
+import { MAX_WEIGHT } from '../node.ts';
+import { RING_SEED, type RingDialect } from './dialect.ts';
+import { withMinPoints } from './point-limit.ts';
+import { checkPointCount } from './points.ts';
 
 /**
  * The default placement rules, based on XXH32 with a fixed seed. The point of virtual node k is the hash of these

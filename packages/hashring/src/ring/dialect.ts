@@ -3,7 +3,7 @@
  * `docs/decisions/0003-dialects-of-other-clients.md` has the reasons for this design.
  */
 import type { Key } from '@dsys/hash';
-import type { Member } from '../node.js';
+import type { Member } from '../node.ts';
 
 export type { Key } from '@dsys/hash';
 

@@ -2,9 +2,9 @@
  * Refuses a node list that would give a ring too many points, while the list is being read. Each built-in dialect has a
  * lower bound on its points that needs no hashing, so the cost of a refusal does not depend on the length of the list.
  */
-import type { Admit } from '../roster.js';
-import type { RingDialect } from './dialect.js';
-import { checkPointCount, MAX_POINTS } from './points.js';
+import type { Admit } from '../roster.ts';
+import type { RingDialect } from './dialect.ts';
+import { checkPointCount, MAX_POINTS } from './points.ts';
 
 /** Returns a node's part of a lower bound on the number of points. Only the sum over all nodes must be a lower bound. */
 type MinPoints = (weight: number, pointsPerWeight: number) => number;

@@ -13,11 +13,11 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
-import { expectJson, RingError } from '../errors.js';
-import { compareUtf8, MAX_ID_BYTES, MAX_WEIGHT, type Member } from '../node.js';
-import type { RingDialect } from './dialect.js';
-import { minPointsOf } from './point-limit.js';
-import { MAX_POINTS } from './points.js';
+import { expectJson, RingError } from '../errors.ts';
+import { compareUtf8, MAX_ID_BYTES, MAX_WEIGHT, type Member } from '../node.ts';
+import type { RingDialect } from './dialect.ts';
+import { minPointsOf } from './point-limit.ts';
+import { MAX_POINTS } from './points.ts';
 
 /** The output of `JSON.stringify(ring)`, which `Ring.from` reads. */
 export interface RingJson {

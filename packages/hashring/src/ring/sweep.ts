@@ -1,6 +1,6 @@
-import type { RingDialect } from './dialect.js';
-import { CIRCLE, type PointTable } from './points.js';
-import { Walk } from './walk.js';
+import type { RingDialect } from './dialect.ts';
+import { CIRCLE, type PointTable } from './points.ts';
+import { Walk } from './walk.ts';
 
 /** The ring properties needed to find the owner of a position. */
 export interface Placed {

@@ -1,5 +1,5 @@
-import type { Search } from './dialect.js';
-import { CIRCLE, type PointTable } from './points.js';
+import type { Search } from './dialect.ts';
+import { CIRCLE, type PointTable } from './points.ts';
 
 /**
  * Iterates over a ring's points in failover order for a position. Normally, the walk goes clockwise from the owning

@@ -6,11 +6,11 @@
  * `Ring.of` refuses such a ring, a change warns of it, and a pool has its own rule (`pool/weight-check.ts`).
  */
 
-import { sharesOf } from '../analysis/ownership.js';
-import type { RingNode } from '../node.js';
-import type { RingParts } from './core-ring.js';
-import { defaultDialect } from './default-dialect.js';
-import type { PointTable } from './points.js';
+import { sharesOf } from '../analysis/ownership.ts';
+import type { RingNode } from '../node.ts';
+import type { RingParts } from './core-ring.ts';
+import { defaultDialect } from './default-dialect.ts';
+import type { PointTable } from './points.ts';
 
 declare const console: { warn(message: string): void };
 

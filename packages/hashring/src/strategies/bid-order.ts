@@ -1,4 +1,4 @@
-import type { NodeOrder } from '../preference.js';
+import type { NodeOrder } from '../preference.ts';
 
 /** Number of nodes that are found by a pass each. So many passes still cost less than sorting. */
 const MAX_PASSES = 16;

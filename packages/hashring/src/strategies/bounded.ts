@@ -1,10 +1,10 @@
 import { checkOneArgument, InvariantViolation, Printable, type PrintedForm } from '@dsys/codec';
-import { outOfRange, RingError, resolveStructureOptions } from '../errors.js';
-import { idOf, type RingNode } from '../node.js';
-import type { Skip } from '../placement.js';
-import type { Key } from '../ring/dialect.js';
-import type { Ring } from '../ring/ring.js';
-import { listed } from '../roster.js';
+import { outOfRange, RingError, resolveStructureOptions } from '../errors.ts';
+import { idOf, type RingNode } from '../node.ts';
+import type { Skip } from '../placement.ts';
+import type { Key } from '../ring/dialect.ts';
+import type { Ring } from '../ring/ring.ts';
+import { listed } from '../roster.ts';
 
 /** Options for {@link bounded}. */
 export interface BoundedOptions {

@@ -1,10 +1,10 @@
 import type { PrintedForm } from '@dsys/codec';
 import { checkOneArgument } from '@dsys/codec';
-import { WEIGHT_REMEDY } from '../node.js';
-import type { Roster } from '../roster.js';
-import { checkBuckets } from './jump.js';
-import { productHigh } from './lanes.js';
-import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.js';
+import { WEIGHT_REMEDY } from '../node.ts';
+import type { Roster } from '../roster.ts';
+import { checkBuckets } from './jump.ts';
+import { productHigh } from './lanes.ts';
+import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.ts';
 
 /**
  * Maps a 64-bit hash to a bucket from 0 to `buckets` - 1 with JumpBackHash (Ertl, 2024, arXiv:2403.18682). It moves as

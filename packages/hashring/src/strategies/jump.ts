@@ -1,10 +1,10 @@
 import type { PrintedForm } from '@dsys/codec';
 import { checkOneArgument } from '@dsys/codec';
-import { outOfRange } from '../errors.js';
-import { WEIGHT_REMEDY } from '../node.js';
-import type { Roster } from '../roster.js';
-import { productHigh } from './lanes.js';
-import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.js';
+import { outOfRange } from '../errors.ts';
+import { WEIGHT_REMEDY } from '../node.ts';
+import type { Roster } from '../roster.ts';
+import { productHigh } from './lanes.ts';
+import { type Hash64, lanesOf, Numbered, type NumberedNode, numberedNodes } from './numbered.ts';
 
 /** Maximum number of buckets: the largest Java int. */
 const MAX_BUCKETS = 2 ** 31 - 1;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { addressOf, fullAddress, shortAddress } from '../../src/compat/address.js';
-import { nodesOf } from '../../src/compat/servers.js';
+import { addressOf, fullAddress, shortAddress } from '../../src/compat/address.ts';
+import { nodesOf } from '../../src/compat/servers.ts';
 
 test.each([
   ['10.0.0.1:11212', { host: '10.0.0.1', port: 11_212 }],

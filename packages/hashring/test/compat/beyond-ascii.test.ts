@@ -14,9 +14,9 @@ import {
   type TwemproxyHash,
   twemproxy,
   uhashring,
-} from '../../src/compat/index.js';
-import { Ring, type RingDialect } from '../../src/index.js';
-import { read } from './ground-truth.js';
+} from '../../src/compat/index.ts';
+import { Ring, type RingDialect } from '../../src/index.ts';
+import { read } from './ground-truth.ts';
 
 /**
  * Cases that the other vectors lack: non-ASCII keys, hash tags, keys of 1 and 239 bytes, and servers with names,

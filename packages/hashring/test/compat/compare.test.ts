@@ -14,9 +14,9 @@ import {
   spymemcached,
   twemproxy,
   uhashring,
-} from '../../src/compat/index.js';
-import { Ring } from '../../src/index.js';
-import { keys } from './ground-truth.js';
+} from '../../src/compat/index.ts';
+import { Ring } from '../../src/index.ts';
+import { keys } from './ground-truth.ts';
 
 const servers = (n: number, port: number): string[] => Array.from({ length: n }, (_, i) => `10.0.0.${i}:${port}`);
 const rules = ({ differences }: Comparison): Difference['rule'][] => differences.map(({ rule }) => rule);

@@ -1,10 +1,10 @@
 import { xxh64 } from '@dsys/hash';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { envoyCounts } from '../../src/compat/envoy-ring.js';
-import { EnvoyMaglev, envoyRing } from '../../src/compat/index.js';
-import { Ring } from '../../src/index.js';
-import { expectMap, keys, vectors } from './ground-truth.js';
+import { envoyCounts } from '../../src/compat/envoy-ring.ts';
+import { EnvoyMaglev, envoyRing } from '../../src/compat/index.ts';
+import { Ring } from '../../src/index.ts';
+import { expectMap, keys, vectors } from './ground-truth.ts';
 
 interface EnvoyVector {
   readonly name: string;

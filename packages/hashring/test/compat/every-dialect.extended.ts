@@ -13,15 +13,15 @@ import {
   spymemcached,
   twemproxy,
   uhashring,
-} from '../../src/compat/index.js';
+} from '../../src/compat/index.ts';
 import {
   LIBMEMCACHED_HASHES,
   type LibmemcachedHash,
   TWEMPROXY_HASHES,
   type TwemproxyHash,
-} from '../../src/compat/libhashkit.js';
-import { diff, Ring } from '../../src/index.js';
-import { keys } from './ground-truth.js';
+} from '../../src/compat/libhashkit.ts';
+import { diff, Ring } from '../../src/index.ts';
+import { keys } from './ground-truth.ts';
 
 const DIALECTS: CompatDialect[] = [
   libketama(),

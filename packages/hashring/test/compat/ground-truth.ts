@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'vitest';
-import { type Placement, Ring, type RingDialect, type RingNode } from '../../src/index.js';
+import { type Placement, Ring, type RingDialect, type RingNode } from '../../src/index.ts';
 
 /** The vectors that real programs made: see `test/vectors/ketama/README.md`. */
 export const read = (file: string): unknown =>

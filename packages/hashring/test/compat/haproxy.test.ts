@@ -1,8 +1,8 @@
 import { haproxyAvalanche } from '@dsys/hash';
 import { describe, expect, test } from 'vitest';
-import { type HaproxyHash, haproxy, nodesOf } from '../../src/compat/index.js';
-import { Ring } from '../../src/index.js';
-import { expectMap, keys, type Vector, vectors } from './ground-truth.js';
+import { type HaproxyHash, haproxy, nodesOf } from '../../src/compat/index.ts';
+import { Ring } from '../../src/index.ts';
+import { expectMap, keys, type Vector, vectors } from './ground-truth.ts';
 
 interface HaproxyVector extends Vector {
   readonly hash: HaproxyHash;

@@ -1,8 +1,8 @@
 import { murmur2 } from '@dsys/hash';
 import { describe, expect, test } from 'vitest';
-import { KafkaPartitions, kafkaPartition } from '../../src/compat/index.js';
-import { RingError } from '../../src/index.js';
-import { keys } from './ground-truth.js';
+import { KafkaPartitions, kafkaPartition } from '../../src/compat/index.ts';
+import { RingError } from '../../src/index.ts';
+import { keys } from './ground-truth.ts';
 
 // org.apache.kafka.common.utils.UtilsTest#testMurmur2, as Java's signed ints.
 const KNOWN: [key: string, murmur2: number][] = [

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { libketama, nodesOf, pythonHashRing, uhashring } from '../../src/compat/index.js';
-import { Ring } from '../../src/index.js';
-import { expectMap, sharedPosition, type Vector, vectors } from './ground-truth.js';
+import { libketama, nodesOf, pythonHashRing, uhashring } from '../../src/compat/index.ts';
+import { Ring } from '../../src/index.ts';
+import { expectMap, sharedPosition, type Vector, vectors } from './ground-truth.ts';
 
 describe('RJ libketama sends every key where the real one does', () => {
   test.each(vectors<Vector>('libketama-rj'))('$config', ({ servers, map }) => {

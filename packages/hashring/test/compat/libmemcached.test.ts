@@ -5,10 +5,10 @@ import {
   libmemcachedWeighted,
   nodesOf,
   spymemcached,
-} from '../../src/compat/index.js';
-import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from '../../src/compat/libhashkit.js';
-import { Ring, RingError } from '../../src/index.js';
-import { expectMap, keyHashes, keys, type Vector, vectors } from './ground-truth.js';
+} from '../../src/compat/index.ts';
+import { hashNamed, LIBMEMCACHED_HASHES, type LibmemcachedHash } from '../../src/compat/libhashkit.ts';
+import { Ring, RingError } from '../../src/index.ts';
+import { expectMap, keyHashes, keys, type Vector, vectors } from './ground-truth.ts';
 
 interface LibmemcachedVector extends Vector {
   readonly mode: keyof typeof MODES;

@@ -1,8 +1,8 @@
 import { crc32 } from '@dsys/hash';
 import { describe, expect, test } from 'vitest';
-import { nginx, nodesOf } from '../../src/compat/index.js';
-import { Ring } from '../../src/index.js';
-import { expectMap, keys, type Vector, vectors } from './ground-truth.js';
+import { nginx, nodesOf } from '../../src/compat/index.ts';
+import { Ring } from '../../src/index.ts';
+import { expectMap, keys, type Vector, vectors } from './ground-truth.ts';
 
 describe('nginx 1.22.1 sends every key where the real one does', () => {
   test.each(vectors<Vector>('nginx'))('$config', ({ servers, map }) => {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LookupCache } from '../../src/compat/npm-cache.js';
+import { LookupCache } from '../../src/compat/npm-cache.ts';
 
 describe('the lookup cache', () => {
   test('returns stored values and stays within its size', async () => {

@@ -3,12 +3,12 @@ import * as fc from 'fast-check';
 // @ts-expect-error It has no types.
 import Untyped from 'hashring';
 import { describe, expect, test } from 'vitest';
-import { npmHashringDialect } from '../../src/compat/npm-dialect.js';
-import { NpmHashring, npmHashring } from '../../src/compat/npm-hashring.js';
-import type { NpmHashringOptions } from '../../src/compat/npm-options.js';
-import type { NpmServers } from '../../src/compat/npm-servers.js';
-import { Ring } from '../../src/index.js';
-import { sharedPosition } from './ground-truth.js';
+import { npmHashringDialect } from '../../src/compat/npm-dialect.ts';
+import { NpmHashring, npmHashring } from '../../src/compat/npm-hashring.ts';
+import type { NpmHashringOptions } from '../../src/compat/npm-options.ts';
+import type { NpmServers } from '../../src/compat/npm-servers.ts';
+import { Ring } from '../../src/index.ts';
+import { sharedPosition } from './ground-truth.ts';
 
 /** The original, npm hashring 3.2.0, in what the tests use of it. */
 interface Original {

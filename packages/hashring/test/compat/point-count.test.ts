@@ -7,7 +7,7 @@ import {
   npmHashringDigests,
   type Share,
   uhashringDigests,
-} from '../../src/compat/point-count.js';
+} from '../../src/compat/point-count.ts';
 
 /** A number as a fraction of whole numbers, so that nothing is rounded but where we say so. */
 type Fraction = readonly [numerator: bigint, denominator: bigint];

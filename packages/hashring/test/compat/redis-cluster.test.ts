@@ -1,8 +1,8 @@
 import { crc16 } from '@dsys/hash';
 import { describe, expect, test } from 'vitest';
-import { evenSlots, keySlot, RedisCluster, SLOT_COUNT } from '../../src/compat/index.js';
-import { RingError } from '../../src/index.js';
-import { keys } from './ground-truth.js';
+import { evenSlots, keySlot, RedisCluster, SLOT_COUNT } from '../../src/compat/index.ts';
+import { RingError } from '../../src/index.ts';
+import { keys } from './ground-truth.ts';
 
 describe('slots of keys', () => {
   // CLUSTER KEYSLOT reference: somekey, foo{hash_tag}, bar{hash_tag}; cluster specification: CRC-16 of "123456789" is 0x31c3.

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { libmemcachedWeighted, nodesOf, type TwemproxyHash, twemproxy } from '../../src/compat/index.js';
-import { hashNamed, TWEMPROXY_HASHES } from '../../src/compat/libhashkit.js';
-import { Ring } from '../../src/index.js';
-import { expectMap, keyHashes, keys, sharedPosition, type Vector, vectors } from './ground-truth.js';
+import { libmemcachedWeighted, nodesOf, type TwemproxyHash, twemproxy } from '../../src/compat/index.ts';
+import { hashNamed, TWEMPROXY_HASHES } from '../../src/compat/libhashkit.ts';
+import { Ring } from '../../src/index.ts';
+import { expectMap, keyHashes, keys, sharedPosition, type Vector, vectors } from './ground-truth.ts';
 
 interface TwemproxyVector extends Vector {
   readonly hash: TwemproxyHash;

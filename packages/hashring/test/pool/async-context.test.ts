@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterEach, expect, test } from 'vitest';
-import type { PoolClock, RunContext } from '../../src/pool/index.js';
-import { never, TestClock } from './clock.js';
-import { codeOf, IDS, KEYS, keysOf, numberedClients, setUp } from './harness.js';
+import type { PoolClock, RunContext } from '../../src/pool/index.ts';
+import { never, TestClock } from './clock.ts';
+import { codeOf, IDS, KEYS, keysOf, numberedClients, setUp } from './harness.ts';
 
 const tenant = new AsyncLocalStorage<string>();
 afterEach(() => tenant.disable());

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { PoolClock } from '../../src/pool/index.js';
+import type { PoolClock } from '../../src/pool/index.ts';
 
 /** Lets the pool's promise chains run to their end. */
 async function settle(): Promise<void> {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { isTimeout } from '../../src/pool/connection-errors.js';
-import { describeError } from '../../src/pool/errors.js';
-import { isConnectionError, openPool, PoolError } from '../../src/pool/index.js';
-import { type ErrorKind, RECORDED_ERRORS } from './recorded-errors.js';
+import { isTimeout } from '../../src/pool/connection-errors.ts';
+import { describeError } from '../../src/pool/errors.ts';
+import { isConnectionError, openPool, PoolError } from '../../src/pool/index.ts';
+import { type ErrorKind, RECORDED_ERRORS } from './recorded-errors.ts';
 
 const reset = Object.assign(new Error('read ECONNRESET'), { code: 'ECONNRESET' });
 const timeout = new Error('Command timed out');

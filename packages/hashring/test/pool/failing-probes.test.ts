@@ -1,7 +1,7 @@
 /** Trial calls while the probes of all nodes fail. */
 import { expect, test } from 'vitest';
-import { never } from './clock.js';
-import { codeOf, fail, IDS, KEY, KEYS, keysOf, setUp } from './harness.js';
+import { never } from './clock.ts';
+import { codeOf, fail, IDS, KEY, KEYS, keysOf, setUp } from './harness.ts';
 
 /** Opens a pool whose nodes have been ejected by their probes, and have failed one more. */
 async function allEjected(options = {}) {

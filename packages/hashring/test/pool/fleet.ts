@@ -2,9 +2,9 @@
  * A pool in front of servers with a finite capacity, in virtual time. Each server works off one queue, including the
  * calls that have timed out. Its health check bypasses the queue.
  */
-import { openPool, type Pool } from '../../src/pool/index.js';
-import { errorWith, TICK_MS, TickClock } from './clock.js';
-import { randomOf } from './harness.js';
+import { openPool, type Pool } from '../../src/pool/index.ts';
+import { errorWith, TICK_MS, TickClock } from './clock.ts';
+import { randomOf } from './harness.ts';
 
 const SERVICE_MS = 50;
 const REFUSED = errorWith('ECONNREFUSED');

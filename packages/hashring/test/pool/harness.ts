@@ -1,7 +1,7 @@
-import { Ring, type RingNode } from '../../src/index.js';
-import { idOf } from '../../src/node.js';
-import { openPool, type PoolOptions, type RunOptions } from '../../src/pool/index.js';
-import { errorWith, TestClock } from './clock.js';
+import { Ring, type RingNode } from '../../src/index.ts';
+import { idOf } from '../../src/node.ts';
+import { openPool, type PoolOptions, type RunOptions } from '../../src/pool/index.ts';
+import { errorWith, TestClock } from './clock.ts';
 
 export const IDS = ['a', 'b', 'c'];
 export const KEYS = Array.from({ length: 60 }, (_, i) => `user:${i}`);

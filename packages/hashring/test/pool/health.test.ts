@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { RingNode } from '../../src/index.js';
-import { never, type TestClock } from './clock.js';
-import { codeOf, fail, IDS, KEY, KEYS, keysOf, numberedClients, setUp } from './harness.js';
+import type { RingNode } from '../../src/index.ts';
+import { never, type TestClock } from './clock.ts';
+import { codeOf, fail, IDS, KEY, KEYS, keysOf, numberedClients, setUp } from './harness.ts';
 
 type Setup = Awaited<ReturnType<typeof setUp>>;
 const NO_PROBE = { probe: undefined };

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { openPool } from '../../src/pool/index.js';
+import { openPool } from '../../src/pool/index.ts';
 
 class WithMethod {
   id = 'a';

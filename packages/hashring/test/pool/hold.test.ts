@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { RunContext } from '../../src/pool/index.js';
-import { never } from './clock.js';
-import { codeOf, fail, KEY, numberedClients, setUp } from './harness.js';
+import type { RunContext } from '../../src/pool/index.ts';
+import { never } from './clock.ts';
+import { codeOf, fail, KEY, numberedClients, setUp } from './harness.ts';
 
 const stream = (_: string, { hold, signal }: RunContext) => ({ release: hold(), signal });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeOf, KEYS, setUp } from './harness.js';
+import { codeOf, KEYS, setUp } from './harness.ts';
 
 test('failover finds the last node of 40 that is up, and refuses calls once there is none', async () => {
   const nodes = Array.from({ length: 40 }, (_, i) => `node ${i}`);

@@ -1,10 +1,10 @@
 /** Random histories of calls, streams, list changes and faults, in which every hook can also fail, be late or hang. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Ring } from '../../src/index.js';
-import { openPool, type RunContext } from '../../src/pool/index.js';
-import { holds } from '../properties.js';
-import { errorWith, never, TestClock } from './clock.js';
+import { Ring } from '../../src/index.ts';
+import { openPool, type RunContext } from '../../src/pool/index.ts';
+import { holds } from '../properties.ts';
+import { errorWith, never, TestClock } from './clock.ts';
 
 const IDS = ['a', 'b', 'c', 'd'];
 const KEYS = Array.from({ length: 100 }, (_, i) => i);

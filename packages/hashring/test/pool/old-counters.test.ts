@@ -1,7 +1,7 @@
 /** A pool whose counters pass 2^31 and 2^32, which takes weeks at 1,000 calls per second. */
 import { expect, test } from 'vitest';
-import { never } from './clock.js';
-import { codeOf, fail, KEYS, setUp } from './harness.js';
+import { never } from './clock.ts';
+import { codeOf, fail, KEYS, setUp } from './harness.ts';
 
 /** Raises every counter that only grows. No API can do that. */
 function age(pool, by: number): void {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { RingNode } from '../../src/index.js';
-import type { Pool } from '../../src/pool/index.js';
-import { FailoverThrottle, Load } from '../../src/pool/overload.js';
-import { never } from './clock.js';
-import { codeOf, fail, KEY, KEYS, setUp } from './harness.js';
+import type { RingNode } from '../../src/index.ts';
+import type { Pool } from '../../src/pool/index.ts';
+import { FailoverThrottle, Load } from '../../src/pool/overload.ts';
+import { never } from './clock.ts';
+import { codeOf, fail, KEY, KEYS, setUp } from './harness.ts';
 
 /** Returns a function that gives a node's keys in turn. */
 function rotatingKeys(pool: Pool<RingNode, string>): (id: string) => string {

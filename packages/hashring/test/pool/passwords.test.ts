@@ -1,9 +1,9 @@
 /** Node IDs that are URLs with passwords. */
 import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Ring } from '../../src/index.js';
-import { openPool } from '../../src/pool/index.js';
-import { TestClock } from './clock.js';
+import { Ring } from '../../src/index.ts';
+import { openPool } from '../../src/pool/index.ts';
+import { TestClock } from './clock.ts';
 
 const URL = 'redis://:hunter2@cache:6379';
 const open = (node) => node;

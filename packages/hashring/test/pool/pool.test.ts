@@ -1,10 +1,10 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
-import { libmemcachedWeighted } from '../../src/compat/index.js';
-import { Jump, Maglev, Rendezvous, Ring, type RingNode } from '../../src/index.js';
-import { openPool } from '../../src/pool/index.js';
-import { errorWith, never, TestClock } from './clock.js';
-import { codeOf, fail, IDS, KEY, KEYS, ring, setUp } from './harness.js';
+import { libmemcachedWeighted } from '../../src/compat/index.ts';
+import { Jump, Maglev, Rendezvous, Ring, type RingNode } from '../../src/index.ts';
+import { openPool } from '../../src/pool/index.ts';
+import { errorWith, never, TestClock } from './clock.ts';
+import { codeOf, fail, IDS, KEY, KEYS, ring, setUp } from './harness.ts';
 
 describe('calls', () => {
   test('failover retries only idempotent calls, up to maxAttempts, and a call can opt out', async () => {

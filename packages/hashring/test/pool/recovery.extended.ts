@@ -1,6 +1,6 @@
 /** Whether a pool returns to normal if its servers have a finite capacity. `DSYS_SEED` selects the traffic. */
 import { describe, expect, test } from 'vitest';
-import { Fleet, type FleetOptions } from './fleet.js';
+import { Fleet, type FleetOptions } from './fleet.ts';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 1);
 const REPLAY = `replay: DSYS_SEED=${seed} npx vitest run test/pool/recovery.extended.ts`;

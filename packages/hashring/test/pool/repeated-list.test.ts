@@ -1,11 +1,11 @@
 import { Agent } from 'node:http';
 import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { Jump, Maglev, type Placement, Rendezvous, Ring, type RingNode } from '../../src/index.js';
-import { idOf } from '../../src/node.js';
-import { gainingNodes } from '../../src/pool/node-list.js';
-import { defaultDialect } from '../../src/ring/default-dialect.js';
-import { IDS, KEYS, randomOf, setUp } from './harness.js';
+import { Jump, Maglev, type Placement, Rendezvous, Ring, type RingNode } from '../../src/index.ts';
+import { idOf } from '../../src/node.ts';
+import { gainingNodes } from '../../src/pool/node-list.ts';
+import { defaultDialect } from '../../src/ring/default-dialect.ts';
+import { IDS, KEYS, randomOf, setUp } from './harness.ts';
 
 interface Server {
   id: string;

@@ -11,9 +11,9 @@
  * `DSYS_SEED` selects the traffic. The bounds leave a margin above the worst of at least five seeds.
  */
 import { describe, expect, test } from 'vitest';
-import { openPool } from '../../src/pool/index.js';
-import { errorWith, never, TICK_MS, TickClock } from './clock.js';
-import { randomOf } from './harness.js';
+import { openPool } from '../../src/pool/index.ts';
+import { errorWith, never, TICK_MS, TickClock } from './clock.ts';
+import { randomOf } from './harness.ts';
 
 const SEED = Number(process.env['DSYS_SEED'] ?? 1);
 const REPLAY = `replay: DSYS_SEED=${SEED} DSYS_SCALE=1 DSYS_PART=extended npx vitest run test/pool/scenarios.extended.ts`;

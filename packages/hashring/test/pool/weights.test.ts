@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { nginx } from '../../src/compat/index.js';
-import { Ring, type RingNode, type RingOptions } from '../../src/index.js';
-import { idOf } from '../../src/node.js';
-import { KEYS, setUp } from './harness.js';
+import { nginx } from '../../src/compat/index.ts';
+import { Ring, type RingNode, type RingOptions } from '../../src/index.ts';
+import { idOf } from '../../src/node.ts';
+import { KEYS, setUp } from './harness.ts';
 
 const warn = vi.fn();
 beforeEach(() => {

@@ -1,7 +1,7 @@
 import { isUint8Array } from '@dsys/codec';
 import type { HashedKey, Key } from '@dsys/hash';
 import type { KeyBatch, PackedKeys } from '@dsys/hash/batch';
-import { HllError, outOfRange, wrongType } from '../errors.js';
+import { HllError, outOfRange, wrongType } from '../errors.ts';
 
 /**
  * Calls `visit` for each key of a batch, and returns the batch size. Used by sketches whose hash function has no batch

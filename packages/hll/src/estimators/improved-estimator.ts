@@ -9,7 +9,7 @@
  * Source: O. Ertl, New cardinality estimation algorithms for HyperLogLog sketches, 2017 (arXiv:1702.01284), Algorithm
  * 6. As in hash4j, dividing by 1 + (3 ln 2 − 1) / m removes the first-order bias, which is 0.03 % at p = 12.
  */
-import { outOfRange } from '../errors.js';
+import { outOfRange } from '../errors.ts';
 
 /**
  * The improved estimator's relative standard error multiplied by √m, which equals √(3 ln 2 − 1). It applies to

@@ -16,12 +16,12 @@
  * Fisher scoring, because the inverse of the information matrix also provides the standard errors.
  */
 import { refuseExtraArguments } from '@dsys/codec';
-import { checkDialect, type HasDialect, HllError, wrongType } from '../errors.js';
-import { tokenOf } from '../hyperloglog/rank.js';
-import { MAX_PRECISION, sortedTokens } from '../hyperloglog/sparse.js';
-import type { Parts } from '../hyperloglog/state.js';
-import { type Cell, type Fit, fit } from './fisher-scoring.js';
-import { improvedEstimate } from './improved-estimator.js';
+import { checkDialect, type HasDialect, HllError, wrongType } from '../errors.ts';
+import { tokenOf } from '../hyperloglog/rank.ts';
+import { MAX_PRECISION, sortedTokens } from '../hyperloglog/sparse.ts';
+import type { Parts } from '../hyperloglog/state.ts';
+import { type Cell, type Fit, fit } from './fisher-scoring.ts';
+import { improvedEstimate } from './improved-estimator.ts';
 
 /** A sketch that supports intersection estimates. Every HyperLogLog class in this package implements it. */
 export interface Joinable extends HasDialect {

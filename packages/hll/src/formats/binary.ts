@@ -17,8 +17,8 @@ import {
   writeU64Lanes,
   writeVarint,
 } from '@dsys/codec';
-import { MAX_ZEROS } from '../hyperloglog/rank.js';
-import { Registers, registerBytes } from '../hyperloglog/registers.js';
+import { MAX_ZEROS } from '../hyperloglog/rank.ts';
+import { Registers, registerBytes } from '../hyperloglog/registers.ts';
 import {
   exactCapacity,
   Hashes,
@@ -27,8 +27,8 @@ import {
   sortedTokens,
   Tokens,
   tokenCapacity,
-} from '../hyperloglog/sparse.js';
-import type { HashSource, Parts } from '../hyperloglog/state.js';
+} from '../hyperloglog/sparse.ts';
+import type { HashSource, Parts } from '../hyperloglog/state.ts';
 
 const KIND = 'hll';
 const VERSION = 1;

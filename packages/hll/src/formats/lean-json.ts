@@ -3,9 +3,9 @@
  * lean bundle much larger. Exactly one of `hashes`, `tokens` and `registers` is present.
  */
 import { jsonIntegers, wrongType } from '@dsys/codec';
-import { NONE, Registers, registerValues } from '../hyperloglog/registers.js';
-import { Hashes, sortedTokens, Tokens } from '../hyperloglog/sparse.js';
-import type { HashSource, Parts } from '../hyperloglog/state.js';
+import { NONE, Registers, registerValues } from '../hyperloglog/registers.ts';
+import { Hashes, sortedTokens, Tokens } from '../hyperloglog/sparse.ts';
+import type { HashSource, Parts } from '../hyperloglog/state.ts';
 
 export const toLeanJson = ({ precision, hash, hashes, tokens, registers }: Parts): object => ({
   kind: 'dsys-lean-hll',

@@ -7,12 +7,12 @@
  *
  * Both threads must run the same version of this package. Use `toBytes` to store or send a sketch.
  */
-import { outOfRange, wrongType } from '../errors.js';
-import { HyperLogLog } from '../hyperloglog/hyperloglog.js';
-import { Registers, registerBytes } from '../hyperloglog/registers.js';
-import { exactCapacity, Hashes, Tokens, tokenCapacity } from '../hyperloglog/sparse.js';
-import type { HashSource, Parts } from '../hyperloglog/state.js';
-import { UltraLogLog } from '../ultraloglog/ultraloglog.js';
+import { outOfRange, wrongType } from '../errors.ts';
+import { HyperLogLog } from '../hyperloglog/hyperloglog.ts';
+import { Registers, registerBytes } from '../hyperloglog/registers.ts';
+import { exactCapacity, Hashes, Tokens, tokenCapacity } from '../hyperloglog/sparse.ts';
+import type { HashSource, Parts } from '../hyperloglog/state.ts';
+import { UltraLogLog } from '../ultraloglog/ultraloglog.ts';
 
 /** A HyperLogLog as plain data. */
 export interface HyperLogLogMessage {

@@ -6,9 +6,9 @@
  * If WebAssembly is unavailable or disabled in `@dsys/hash/batch`, a TypeScript fallback computes the same result.
  */
 import { hashKernel, wasmExports } from '@dsys/hash/batch';
-import { KERNEL } from './kernel.bytes.js';
-import { NONE, type Registers } from './registers.js';
-import { insertAll, type Parts } from './state.js';
+import { KERNEL } from './kernel.bytes.ts';
+import { NONE, type Registers } from './registers.ts';
+import { insertAll, type Parts } from './state.ts';
 
 /** Maximum number of hashes per batch. */
 const MAX_HASHES_PER_BATCH = 2048;

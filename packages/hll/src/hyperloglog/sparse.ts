@@ -6,8 +6,8 @@
  *
  * The representation depends only on the set of items, not on the order of insertions and merges.
  */
-import { rankOfToken } from './rank.js';
-import type { Registers } from './registers.js';
+import { rankOfToken } from './rank.ts';
+import type { Registers } from './registers.ts';
 
 /** Lowest and highest number of index bits. */
 export const MIN_PRECISION = 4;

@@ -1,8 +1,8 @@
 /** The state of a HyperLogLog, and the functions that insert hashes and merge states. */
-import { HllError } from '../errors.js';
-import { rankOf, rankOfToken, tokenOf } from './rank.js';
-import { NONE, Registers } from './registers.js';
-import { estimateFromTokens, exactCapacity, Hashes, Tokens, tokenCapacity } from './sparse.js';
+import { HllError } from '../errors.ts';
+import { rankOf, rankOfToken, tokenOf } from './rank.ts';
+import { NONE, Registers } from './registers.ts';
+import { estimateFromTokens, exactCapacity, Hashes, Tokens, tokenCapacity } from './sparse.ts';
 
 /** How hashes are computed: by the sketch with XXH64 and seed 0 (`'xxh64'`), or by the caller (`'other'`). */
 export type HashSource = 'xxh64' | 'other';

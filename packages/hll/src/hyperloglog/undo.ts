@@ -1,9 +1,9 @@
 /** Saves the state of a HyperLogLog for a savepoint, before it changes. */
 import type { UndoLog } from '@dsys/codec';
-import { tokenOf } from './rank.js';
-import type { Registers } from './registers.js';
-import { slotOf } from './sparse.js';
-import { copyParts, type Parts } from './state.js';
+import { tokenOf } from './rank.ts';
+import type { Registers } from './registers.ts';
+import { slotOf } from './sparse.ts';
+import { copyParts, type Parts } from './state.ts';
 
 /** The number of entries that `saveRegister` adds to a log. */
 export const ENTRIES_PER_REGISTER = 5;

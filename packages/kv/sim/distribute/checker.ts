@@ -1,9 +1,9 @@
 /** The simulated application's work, which checks the guarantees of `distribute` as it runs. */
 import { between, chance } from '@dsys/core';
 import type { ServiceEnv } from '@dsys/sim';
-import type { KvBackend } from '../../src/backend.js';
-import type { Assignment } from '../../src/distribute/index.js';
-import type { ClientProcess } from './process.js';
+import type { KvBackend } from '../../src/backend.ts';
+import type { Assignment } from '../../src/distribute/index.ts';
+import type { ClientProcess } from './process.ts';
 
 const EXCLUSION = 'no two running workers hold an item with unaborted signals';
 const FENCING = 'tokens rise, and a guard holds exactly as long as the claim';

@@ -10,11 +10,11 @@
 import { between, chance, pick } from '@dsys/core';
 import { reporter } from '@dsys/scenario-kit/life-cycle';
 import { NO_FAULTS, type ServiceEnv, type ServiceRun, type ServiceSystem, type SystemModule } from '@dsys/sim';
-import { distribute, type Group, type GroupStatus } from '../../src/distribute/index.js';
-import { openKvIn } from '../../src/testing/index.js';
-import { DRIFT_MARGIN } from '../drift.js';
-import { Checker, INVARIANTS } from './checker.js';
-import { ClientProcess } from './process.js';
+import { distribute, type Group, type GroupStatus } from '../../src/distribute/index.ts';
+import { openKvIn } from '../../src/testing/index.ts';
+import { DRIFT_MARGIN } from '../drift.ts';
+import { Checker, INVARIANTS } from './checker.ts';
+import { ClientProcess } from './process.ts';
 
 const LIVENESS = 'after the faults, every item has a worker, and closing releases all claims';
 const HEALING = 'during lasting faults, every item that a healthy instance lists gets a worker';

@@ -1,11 +1,11 @@
 /** A client process of the store, which can be paused, cut off or killed. Its link also has the usual faults. */
 import { below, between } from '@dsys/core';
 import type { ServiceEnv } from '@dsys/sim';
-import { Kv } from '../../src/api/kv.js';
-import type { KvBackend } from '../../src/backend.js';
-import { borrow } from '../../test/backends.js';
-import { DRIFT_PPM } from '../drift.js';
-import { faultyLink } from '../recipes/faulty-link.js';
+import { Kv } from '../../src/api/kv.ts';
+import type { KvBackend } from '../../src/backend.ts';
+import { borrow } from '../../test/backends.ts';
+import { DRIFT_PPM } from '../drift.ts';
+import { faultyLink } from '../recipes/faulty-link.ts';
 
 export class ClientProcess {
   private readonly env: ServiceEnv;

@@ -1,8 +1,8 @@
 /** A holder starts a burst of writes under a lock, and releases the lock without waiting for them. */
 import { between, chance } from '@dsys/core';
 import { NotApplied } from '@dsys/core/service';
-import type { Kv } from '../../src/api/kv.js';
-import type { Instance, RecipeWorkload } from './workload.js';
+import type { Kv } from '../../src/api/kv.ts';
+import type { Instance, RecipeWorkload } from './workload.ts';
 
 const REFUSED = 'a call is refused for overload';
 const ORDERED = 'a lock is released during a burst';

@@ -7,16 +7,16 @@ import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { Admission } from '@dsys/core/service/internal';
 import { reporter } from '@dsys/scenario-kit/life-cycle';
 import { NO_FAULTS, type ServiceEnv, type ServiceRun, type ServiceSystem, type SystemModule } from '@dsys/sim';
-import { defaultSettings, Kv } from '../../src/api/kv.js';
-import { KvError } from '../../src/errors.js';
-import { openKvIn } from '../../src/testing/index.js';
-import { bursts } from './bursts.js';
-import { faultyLink } from './faulty-link.js';
-import { increments } from './increments.js';
-import { mirrors } from './mirrors.js';
-import { retriedJobs } from './retried-jobs.js';
-import { semaphore } from './semaphore.js';
-import type { Instance, RecipeWorkload, Situation } from './workload.js';
+import { defaultSettings, Kv } from '../../src/api/kv.ts';
+import { KvError } from '../../src/errors.ts';
+import { openKvIn } from '../../src/testing/index.ts';
+import { bursts } from './bursts.ts';
+import { faultyLink } from './faulty-link.ts';
+import { increments } from './increments.ts';
+import { mirrors } from './mirrors.ts';
+import { retriedJobs } from './retried-jobs.ts';
+import { semaphore } from './semaphore.ts';
+import type { Instance, RecipeWorkload, Situation } from './workload.ts';
 
 export const recipeWorkloads: readonly RecipeWorkload[] = [semaphore, increments, mirrors, retriedJobs];
 

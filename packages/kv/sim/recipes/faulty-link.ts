@@ -2,10 +2,10 @@
 import { between, chance } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
 import type { ServiceEnv } from '@dsys/sim';
-import type { CallOptions, KvBackend } from '../../src/backend.js';
-import { Compacted, KvError } from '../../src/errors.js';
-import { isReadOnly } from '../../src/store/validation.js';
-import { borrow } from '../../test/backends.js';
+import type { CallOptions, KvBackend } from '../../src/backend.ts';
+import { Compacted, KvError } from '../../src/errors.ts';
+import { isReadOnly } from '../../src/store/validation.ts';
+import { borrow } from '../../test/backends.ts';
 
 const TIMEOUT_MS = 500;
 const FAULT_CHANCE = 0.03;

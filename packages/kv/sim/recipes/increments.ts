@@ -4,8 +4,8 @@
  */
 import { between } from '@dsys/core';
 import { OutcomeUnknown } from '@dsys/core/service';
-import type { Kv } from '../../src/api/kv.js';
-import type { RecipeWorkload } from './workload.js';
+import type { Kv } from '../../src/api/kv.ts';
+import type { RecipeWorkload } from './workload.ts';
 
 const UNKNOWN_APPLIED = 'an increment with an unknown outcome has counted';
 const UNKNOWN_MISSING = 'an increment with an unknown outcome has not counted';

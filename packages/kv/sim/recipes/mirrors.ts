@@ -1,8 +1,8 @@
 /** Every instance mirrors all keys, and compares each state with a read of the store at the mirror's revision. */
 
-import type { Entry, Mirror } from '../../src/api/index.js';
-import type { Kv } from '../../src/api/kv.js';
-import type { RecipeWorkload } from './workload.js';
+import type { Entry, Mirror } from '../../src/api/index.ts';
+import type { Kv } from '../../src/api/kv.ts';
+import type { RecipeWorkload } from './workload.ts';
 
 const COMPARED = "a mirror's state is compared with the store";
 const RELISTED = 'a mirror lists its keys again after its watch has failed';

@@ -1,8 +1,8 @@
 /** Every instance schedules the same at-least-once job, whose runs take time and sometimes throw. */
 import { chance } from '@dsys/core';
-import type { Run } from '../../src/api/index.js';
-import { DRIFT_MARGIN } from '../drift.js';
-import type { Instance, RecipeWorkload } from './workload.js';
+import type { Run } from '../../src/api/index.ts';
+import { DRIFT_MARGIN } from '../drift.ts';
+import type { Instance, RecipeWorkload } from './workload.ts';
 
 const STARTED = 'an at-least-once job runs';
 const INTERRUPTED = 'a tick is retried after a crash or an abort';

@@ -4,11 +4,11 @@
  * so only the fencing tokens apply to it.
  */
 import { between, chance } from '@dsys/core';
-import { isFull } from '../../src/api/context.js';
-import type { Kv } from '../../src/api/kv.js';
-import type { Permit } from '../../src/recipes/semaphore.js';
-import { DRIFT_MARGIN } from '../drift.js';
-import type { Instance, RecipeWorkload } from './workload.js';
+import { isFull } from '../../src/api/context.ts';
+import type { Kv } from '../../src/api/kv.ts';
+import type { Permit } from '../../src/recipes/semaphore.ts';
+import { DRIFT_MARGIN } from '../drift.ts';
+import type { Instance, RecipeWorkload } from './workload.ts';
 
 const FULL = 'tryAcquire finds a semaphore full';
 const LOST = 'a holder loses its permit';

@@ -1,7 +1,7 @@
 /** The part of the life-cycle simulation's workload interface that the simulation of clients also provides. */
 import type { Cluster, Process, Workload } from '@dsys/scenario-kit/life-cycle';
-import type { Kv } from '../../src/api/kv.js';
-import type { KvMember } from '../../src/driver/kv-member.js';
+import type { Kv } from '../../src/api/kv.ts';
+import type { KvMember } from '../../src/driver/kv-member.ts';
 
 export type Instance = Pick<Process, 'env' | 'repeat' | 'sleepUpTo'>;
 export type Situation = Pick<Cluster<KvMember, never>, 'isProbing' | 'mayLoseWrites' | 'restores' | 'isExpected'>;

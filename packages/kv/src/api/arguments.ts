@@ -1,7 +1,7 @@
 /** Checks of arguments and options that many methods share. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import type { ReadOptions } from '../backend.js';
+import type { ReadOptions } from '../backend.ts';
 
 const WITH_TTL = { suggestions: { ttl: 'ttlSeconds' } };
 const WITH_LEASE = { suggestions: { ttl: 'lease', ttlSeconds: 'lease' } };

@@ -1,6 +1,6 @@
 /** Converts keys and values between the application's types and bytes. */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
-import { compareBytes } from '../keys.js';
+import { compareBytes } from '../keys.ts';
 
 /** A key or value. A string is stored as UTF-8. Bytes are copied, so you may reuse the buffer at once. */
 export type Bytes = string | Uint8Array;

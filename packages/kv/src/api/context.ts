@@ -9,15 +9,15 @@ import type {
   GrantOptions,
   KvBackend,
   PriorityOptions,
-} from '../backend.js';
-import { KvError } from '../errors.js';
-import type { KvRequest, ResponseTo, WatchRequest } from '../model.js';
-import type { PendingWrites } from '../pending-writes.js';
-import type { Crowd } from '../recipes/crowd.js';
-import type { StartLimiter } from '../recipes/jobs/start-limiter.js';
-import type { Registrar } from '../recipes/registrar.js';
-import type { UpdateQueue } from '../recipes/update.js';
-import type { Telemetry } from './telemetry.js';
+} from '../backend.ts';
+import { KvError } from '../errors.ts';
+import type { KvRequest, ResponseTo, WatchRequest } from '../model.ts';
+import type { PendingWrites } from '../pending-writes.ts';
+import type { Crowd } from '../recipes/crowd.ts';
+import type { StartLimiter } from '../recipes/jobs/start-limiter.ts';
+import type { Registrar } from '../recipes/registrar.ts';
+import type { UpdateQueue } from '../recipes/update.ts';
+import type { Telemetry } from './telemetry.ts';
 
 export type Stream = Pick<ChangeStream, 'next' | 'close'>;
 

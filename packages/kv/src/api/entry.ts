@@ -1,5 +1,5 @@
-import type { KeyValue } from '../model.js';
-import { textOf } from './bytes.js';
+import type { KeyValue } from '../model.ts';
+import { textOf } from './bytes.ts';
 
 /**
  * One version of a key. Every read and every watch receives its own copy of the bytes.

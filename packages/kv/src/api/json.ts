@@ -1,7 +1,7 @@
 /** Converts values to JSON, and refuses those whose contents `JSON.stringify` would drop without an error. */
 
 import { isError, isMap, isSet, wrongType } from '@dsys/codec';
-import { hasPrivateData } from './private-fields.js';
+import { hasPrivateData } from './private-fields.ts';
 
 /** A part of a value that JSON cannot represent. */
 interface Loss {

@@ -1,16 +1,16 @@
 import type { Clock } from '@dsys/core/driver';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, KvBackend } from '../backend.js';
-import { CALL_NAMES } from '../backend-options.js';
-import { PendingWrites } from '../pending-writes.js';
-import { StartLimiter } from '../recipes/jobs/start-limiter.js';
-import { callOptionsOf, checkNames, integerOf } from './arguments.js';
-import type { Context } from './context.js';
-import { KvNamespace } from './namespace.js';
-import { Deferred, Scope, wakeUnlessAborted } from './scope.js';
-import { measured, Telemetry, type TelemetrySettings } from './telemetry.js';
-import type { CloseOptions } from './types.js';
+import type { CallOptions, KvBackend } from '../backend.ts';
+import { CALL_NAMES } from '../backend-options.ts';
+import { PendingWrites } from '../pending-writes.ts';
+import { StartLimiter } from '../recipes/jobs/start-limiter.ts';
+import { callOptionsOf, checkNames, integerOf } from './arguments.ts';
+import type { Context } from './context.ts';
+import { KvNamespace } from './namespace.ts';
+import { Deferred, Scope, wakeUnlessAborted } from './scope.ts';
+import { measured, Telemetry, type TelemetrySettings } from './telemetry.ts';
+import type { CloseOptions } from './types.ts';
 
 /** The settings that a member or a client passes on. */
 interface Settings extends TelemetrySettings {

@@ -1,9 +1,9 @@
 import { outOfRange } from '@dsys/codec';
-import type { CallOptions, ReadOptions } from '../backend.js';
-import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
-import type { BackgroundOptions } from '../recipes/background.js';
-import { discover, type Instance } from '../recipes/discovery.js';
-import { type Election, electionOf } from '../recipes/election.js';
+import type { CallOptions, ReadOptions } from '../backend.ts';
+import { CALL_NAMES, READ_NAMES } from '../backend-options.ts';
+import type { BackgroundOptions } from '../recipes/background.ts';
+import { discover, type Instance } from '../recipes/discovery.ts';
+import { type Election, electionOf } from '../recipes/election.ts';
 import {
   type InspectOptions,
   type JobInfo,
@@ -12,24 +12,24 @@ import {
   listLocks,
   listServices,
   type ServiceInfo,
-} from '../recipes/inspection.js';
-import { every } from '../recipes/jobs/schedule.js';
-import type { EveryOptions, Run, Schedule } from '../recipes/jobs/types.js';
-import { checkPrefix } from '../recipes/layout.js';
-import type { LiveView } from '../recipes/live-view.js';
-import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes/lock.js';
-import { type Mirror, PrefixMirror } from '../recipes/mirror.js';
-import { type RegisterOptions, type Registration, register } from '../recipes/registration.js';
-import { type Semaphore, semaphoreOf } from '../recipes/semaphore.js';
-import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.js';
-import { callOptionsOf, checkNames, flagOf, positiveOf } from './arguments.js';
-import { type Bytes, keyOf } from './bytes.js';
-import type { Context } from './context.js';
-import { Entry } from './entry.js';
-import { jsonOf } from './json.js';
-import { grantLease, type Lease, type LeaseOptions, TIMING_NAMES, timingOf } from './lease.js';
-import { prefixed } from './prefixed-backend.js';
-import { rejecting } from './rejecting.js';
+} from '../recipes/inspection.ts';
+import { every } from '../recipes/jobs/schedule.ts';
+import type { EveryOptions, Run, Schedule } from '../recipes/jobs/types.ts';
+import { checkPrefix } from '../recipes/layout.ts';
+import type { LiveView } from '../recipes/live-view.ts';
+import { type Lock, type LockOptions, lock, tryLock, withLock } from '../recipes/lock.ts';
+import { type Mirror, PrefixMirror } from '../recipes/mirror.ts';
+import { type RegisterOptions, type Registration, register } from '../recipes/registration.ts';
+import { type Semaphore, semaphoreOf } from '../recipes/semaphore.ts';
+import { increment, update, updateJson, updateOptionsOf } from '../recipes/update.ts';
+import { callOptionsOf, checkNames, flagOf, positiveOf } from './arguments.ts';
+import { type Bytes, keyOf } from './bytes.ts';
+import type { Context } from './context.ts';
+import { Entry } from './entry.ts';
+import { jsonOf } from './json.ts';
+import { grantLease, type Lease, type LeaseOptions, TIMING_NAMES, timingOf } from './lease.ts';
+import { prefixed } from './prefixed-backend.ts';
+import { rejecting } from './rejecting.ts';
 import {
   COUNT_NAMES,
   countRequest,
@@ -41,10 +41,10 @@ import {
   putRequest,
   putResultOf,
   QUERY_NAMES,
-} from './requests.js';
-import { DEFAULT_PAGE_SIZE, scanEntries } from './scan.js';
-import { compareAndSetRequest, transactionStep } from './transaction.js';
-import type { Transaction, TransactionResult } from './transaction-types.js';
+} from './requests.ts';
+import { DEFAULT_PAGE_SIZE, scanEntries } from './scan.ts';
+import { compareAndSetRequest, transactionStep } from './transaction.ts';
+import type { Transaction, TransactionResult } from './transaction-types.ts';
 import type {
   AtRevision,
   DeleteResult,
@@ -58,9 +58,9 @@ import type {
   WithLease,
   WithPrevious,
   WithTtl,
-} from './types.js';
-import { OpenWatcher, type Watcher, type WatchOptions } from './watch.js';
-import { ttlOf, write } from './write.js';
+} from './types.ts';
+import { OpenWatcher, type Watcher, type WatchOptions } from './watch.ts';
+import { ttlOf, write } from './write.ts';
 
 const NAMES = {
   get: { ...READ_NAMES, revision: true },

@@ -1,7 +1,7 @@
 /** The backend of a namespace. It adds a prefix to the keys of every request, and removes it from every result. */
-import { isOpenEnded, isSingleKey, prefixRange } from '../keys.js';
-import type { Change, KeyRange, KeyValue, KvRequest, KvResponse, ResponseTo } from '../model.js';
-import type { Backend } from './context.js';
+import { isOpenEnded, isSingleKey, prefixRange } from '../keys.ts';
+import type { Change, KeyRange, KeyValue, KvRequest, KvResponse, ResponseTo } from '../model.ts';
+import type { Backend } from './context.ts';
 
 export function prefixed(backend: Backend, prefix: Uint8Array): Backend {
   const prefixEnd = prefixRange(prefix).end;

@@ -1,6 +1,6 @@
 /** Translates reads and writes to the backend's requests, and its responses to results. */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { compareBytes, isOpenEnded, isSingleKey, keyAfter, prefixRange, ZERO_BYTE } from '../keys.js';
+import { compareBytes, isOpenEnded, isSingleKey, keyAfter, prefixRange, ZERO_BYTE } from '../keys.ts';
 import type {
   DeleteRequest,
   DeleteResponse,
@@ -9,10 +9,10 @@ import type {
   PutResponse,
   RangeRequest,
   RangeResponse,
-} from '../model.js';
-import { checkNames, flagOf, leaseIdOf, positiveOf } from './arguments.js';
-import { type Bytes, bytesOf, isBytes, keyOf, valueBytesOf } from './bytes.js';
-import { entriesOf, entryOf } from './entry.js';
+} from '../model.ts';
+import { checkNames, flagOf, leaseIdOf, positiveOf } from './arguments.ts';
+import { type Bytes, bytesOf, isBytes, keyOf, valueBytesOf } from './bytes.ts';
+import { entriesOf, entryOf } from './entry.ts';
 import type {
   AtRevision,
   DeleteResult,
@@ -22,7 +22,7 @@ import type {
   RangeQuery,
   WithLease,
   WithPrevious,
-} from './types.js';
+} from './types.ts';
 
 export const SELECTOR_NAMES: OptionNames<KeySelector> = { key: true, prefix: true, start: true, end: true };
 export const COUNT_NAMES: OptionNames<KeySelector & AtRevision> = { ...SELECTOR_NAMES, revision: true };

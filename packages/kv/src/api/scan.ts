@@ -1,8 +1,8 @@
-import type { ReadOptions } from '../backend.js';
-import type { KeyValue, RangeRequest, RangeResponse } from '../model.js';
-import type { Backend } from './context.js';
-import { Entry } from './entry.js';
-import { rangeAfter } from './requests.js';
+import type { ReadOptions } from '../backend.ts';
+import type { KeyValue, RangeRequest, RangeResponse } from '../model.ts';
+import type { Backend } from './context.ts';
+import { Entry } from './entry.ts';
+import { rangeAfter } from './requests.ts';
 
 export const DEFAULT_PAGE_SIZE = 1000;
 

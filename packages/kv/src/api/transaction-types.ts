@@ -1,6 +1,6 @@
 /** Transactions, written as plain objects, and their typed results. */
-import type { Bytes } from './bytes.js';
-import type { Entry } from './entry.js';
+import type { Bytes } from './bytes.ts';
+import type { Entry } from './entry.ts';
 import type {
   AtRevision,
   DeleteResult,
@@ -10,7 +10,7 @@ import type {
   RangeQuery,
   WithLease,
   WithPrevious,
-} from './types.js';
+} from './types.ts';
 
 /** A value that a field must equal, or bounds: `ne` (not equal), `lt` (less than) and `gt` (greater than). */
 export type Match<T> = T | { readonly ne?: T; readonly lt?: T; readonly gt?: T };

@@ -1,9 +1,9 @@
 /** Translates a {@link Transaction} to a request, and its response to results. */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import type { Comparison, KvRequest, KvResponse, ResponseTo, TxnRequest } from '../model.js';
-import { checkNames, flagOf, integerOf, leaseIdOf } from './arguments.js';
-import { type Bytes, bytesOf, isBytes, keyOf } from './bytes.js';
-import { Entry, entryOf } from './entry.js';
+import type { Comparison, KvRequest, KvResponse, ResponseTo, TxnRequest } from '../model.ts';
+import { checkNames, flagOf, integerOf, leaseIdOf } from './arguments.ts';
+import { type Bytes, bytesOf, isBytes, keyOf } from './bytes.ts';
+import { Entry, entryOf } from './entry.ts';
 import {
   COUNT_NAMES,
   countRequest,
@@ -17,9 +17,9 @@ import {
   QUERY_NAMES,
   rangeOf,
   SELECTOR_NAMES,
-} from './requests.js';
-import type { Condition, Operation, Transaction } from './transaction-types.js';
-import type { WithLease } from './types.js';
+} from './requests.ts';
+import type { Condition, Operation, Transaction } from './transaction-types.ts';
+import type { WithLease } from './types.ts';
 
 /** A request, and the function that converts its response. */
 export interface Step<R extends KvRequest = KvRequest> {

@@ -1,7 +1,7 @@
 /** The arguments and results of reads and writes. */
-import type { CallOptions } from '../backend.js';
-import type { Bytes } from './bytes.js';
-import type { Entry } from './entry.js';
+import type { CallOptions } from '../backend.ts';
+import type { Bytes } from './bytes.ts';
+import type { Entry } from './entry.ts';
 
 /** Selects keys. Set either `key`, or `prefix`, or at least one of `start` and `end`. */
 export interface KeySelector {

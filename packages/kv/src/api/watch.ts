@@ -1,16 +1,16 @@
 /** Watches as async iterators. */
 import { outOfRange } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions } from '../backend.js';
-import { CALL_NAMES } from '../backend-options.js';
-import type { Change, WatchRequest } from '../model.js';
-import { callOptionsOf, flagOf, positiveOf } from './arguments.js';
-import { textOf } from './bytes.js';
-import type { Context, Stream } from './context.js';
-import { Entry, entryOf } from './entry.js';
-import { rangeOf, SELECTOR_NAMES } from './requests.js';
-import { closingOnReturn, Deferred, Scope } from './scope.js';
-import type { KeySelector, WithPrevious } from './types.js';
+import type { CallOptions } from '../backend.ts';
+import { CALL_NAMES } from '../backend-options.ts';
+import type { Change, WatchRequest } from '../model.ts';
+import { callOptionsOf, flagOf, positiveOf } from './arguments.ts';
+import { textOf } from './bytes.ts';
+import type { Context, Stream } from './context.ts';
+import { Entry, entryOf } from './entry.ts';
+import { rangeOf, SELECTOR_NAMES } from './requests.ts';
+import { closingOnReturn, Deferred, Scope } from './scope.ts';
+import type { KeySelector, WithPrevious } from './types.ts';
 
 /** Options of {@link Kv.watch}. `timeoutMs` applies to opening the watch, and `signal` ends the iteration. */
 export interface WatchOptions extends KeySelector, WithPrevious, CallOptions {

@@ -4,13 +4,13 @@
  */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ExecuteOptions, ReadOptions } from '../backend.js';
-import type { KvRequest, ResponseTo, TxnResponse } from '../model.js';
-import { withLease } from '../with-lease.js';
-import { positiveOf } from './arguments.js';
-import { type Context, isFull, remainingMs } from './context.js';
-import { isLeaseNotFound } from './lease.js';
-import type { WithLease, WithTtl } from './types.js';
+import type { CallOptions, ExecuteOptions, ReadOptions } from '../backend.ts';
+import type { KvRequest, ResponseTo, TxnResponse } from '../model.ts';
+import { withLease } from '../with-lease.ts';
+import { positiveOf } from './arguments.ts';
+import { type Context, isFull, remainingMs } from './context.ts';
+import { isLeaseNotFound } from './lease.ts';
+import type { WithLease, WithTtl } from './types.ts';
 
 /** The heap that a write of several steps takes while it waits, apart from its arguments. */
 const STEPS_BYTES = 1_024;

@@ -1,6 +1,6 @@
 /** One timer for all the deadlines of a computation that is repeated whenever one of them passes. */
 import type { Clock } from '@dsys/core/driver';
-import { wakeAt } from '../api/scope.js';
+import { wakeAt } from '../api/scope.ts';
 
 /** Deadlines that are closer together share a wake-up, because each one costs a pass over all items. */
 const MIN_DELAY_MS = 50;

@@ -5,8 +5,8 @@
  * next scheduled restart. That leaves the others time to adopt it, and costs at most a TTL if it fails there too.
  */
 import type { Clock } from '@dsys/core/driver';
-import type { Alarm } from './alarm.js';
-import type { GroupView } from './layout.js';
+import type { Alarm } from './alarm.ts';
+import type { GroupView } from './layout.ts';
 
 const FIRST_RESTART_MS = 250;
 /** Maximum delay of a restart. The backoff ends once the work has run for `STABLE_MS`. */

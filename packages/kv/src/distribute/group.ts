@@ -1,9 +1,9 @@
 import { wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
-import type { KvNamespace } from '../api/namespace.js';
-import { Instance } from './instance.js';
-import { itemsOf, settingsOf } from './settings.js';
-import type { Assignment, DistributeOptions, Group } from './types.js';
+import type { KvNamespace } from '../api/namespace.ts';
+import { Instance } from './instance.ts';
+import { itemsOf, settingsOf } from './settings.ts';
+import type { Assignment, DistributeOptions, Group } from './types.ts';
 
 /**
  * Shares items evenly among the instances that make this call, and runs `work` for each item that this instance owns.

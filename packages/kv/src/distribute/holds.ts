@@ -5,10 +5,10 @@
  * A hold ends once the placed instance has stayed registered for its duration, which doubles after a failure, up to
  * `MAX_HOLD_MS`. Registering again restarts the wait and keeps the duration, so a crash loop gets no items.
  */
-import type { Entry } from '../api/entry.js';
-import type { Alarm } from './alarm.js';
-import { failingClaimMs } from './failures.js';
-import type { GroupView } from './layout.js';
+import type { Entry } from '../api/entry.ts';
+import type { Alarm } from './alarm.ts';
+import { failingClaimMs } from './failures.ts';
+import type { GroupView } from './layout.ts';
 
 const FIRST_HOLD_TTLS = 3;
 /** With a very long TTL, the first hold is the bound instead. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-export { DistributeError, type DistributeErrorCode } from './distribute-error.js';
-export { distribute } from './group.js';
-export type { Assignment, DistributeOptions, Group, GroupStatus } from './types.js';
-export { validItems } from './valid-items.js';
+export { DistributeError, type DistributeErrorCode } from './distribute-error.ts';
+export { distribute } from './group.ts';
+export type { Assignment, DistributeOptions, Group, GroupStatus } from './types.ts';
+export { validItems } from './valid-items.ts';

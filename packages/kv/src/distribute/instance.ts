@@ -1,19 +1,19 @@
 /** An instance of a group. It passes each plan to its session, and starts a new session after a lost lease. */
 import { wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import { retry } from '../api/context.js';
-import { LeaseEnded } from '../api/lease.js';
-import { Scope } from '../api/scope.js';
-import { isRecoverable } from '../recipes/queue.js';
-import { Alarm } from './alarm.js';
-import { DistributeError } from './distribute-error.js';
-import { addressIn, type GroupView } from './layout.js';
-import { OwnerWaits } from './owner-waits.js';
-import { Planner } from './planner.js';
-import { register, Session } from './session.js';
-import type { Settings } from './settings.js';
-import type { GroupStatus } from './types.js';
-import type { Worker } from './worker.js';
+import { retry } from '../api/context.ts';
+import { LeaseEnded } from '../api/lease.ts';
+import { Scope } from '../api/scope.ts';
+import { isRecoverable } from '../recipes/queue.ts';
+import { Alarm } from './alarm.ts';
+import { DistributeError } from './distribute-error.ts';
+import { addressIn, type GroupView } from './layout.ts';
+import { OwnerWaits } from './owner-waits.ts';
+import { Planner } from './planner.ts';
+import { register, Session } from './session.ts';
+import type { Settings } from './settings.ts';
+import type { GroupStatus } from './types.ts';
+import type { Worker } from './worker.ts';
 
 export class Instance {
   private readonly settings: Settings;

@@ -11,12 +11,12 @@
  * value has an unknown version. The final slash keeps `listServices` and `listJobs` from taking the keys for theirs.
  */
 import type { Clock } from '@dsys/core/driver';
-import { bytesOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import type { Entry } from '../api/entry.js';
-import { prefixRange } from '../keys.js';
-import type { Reporter } from '../recipes/background.js';
-import { RangeView } from '../recipes/live-view.js';
+import { bytesOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import type { Entry } from '../api/entry.ts';
+import { prefixRange } from '../keys.ts';
+import type { Reporter } from '../recipes/background.ts';
+import { RangeView } from '../recipes/live-view.ts';
 
 const VERSION = 1;
 const RESERVED = 'reserved';

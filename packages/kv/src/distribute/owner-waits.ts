@@ -1,12 +1,12 @@
 /** The pending calls of `waitForOwner`. */
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { callOptionsOf } from '../api/arguments.js';
-import type { Context } from '../api/context.js';
-import { wakeAt } from '../api/scope.js';
-import type { CallOptions } from '../backend.js';
-import { CALL_NAMES } from '../backend-options.js';
-import { namesOf } from './distribute-error.js';
+import { callOptionsOf } from '../api/arguments.ts';
+import type { Context } from '../api/context.ts';
+import { wakeAt } from '../api/scope.ts';
+import type { CallOptions } from '../backend.ts';
+import { CALL_NAMES } from '../backend-options.ts';
+import { namesOf } from './distribute-error.ts';
 
 export class OwnerWaits {
   private readonly context: Context;

@@ -6,14 +6,14 @@
  * item two workers. A planner lasts for one lease, so it uses nothing that it measured across a long pause or outage.
  */
 import type { Rendezvous } from '@dsys/hashring';
-import type { Entry } from '../api/entry.js';
-import type { Alarm } from './alarm.js';
-import { DistributeError, namesOf } from './distribute-error.js';
-import { Holds } from './holds.js';
-import type { Members } from './layout.js';
-import { place, rankingOf } from './placement.js';
-import type { Session } from './session.js';
-import type { Settings } from './settings.js';
+import type { Entry } from '../api/entry.ts';
+import type { Alarm } from './alarm.ts';
+import { DistributeError, namesOf } from './distribute-error.ts';
+import { Holds } from './holds.ts';
+import type { Members } from './layout.ts';
+import { place, rankingOf } from './placement.ts';
+import type { Session } from './session.ts';
+import type { Settings } from './settings.ts';
 
 /**
  * Adopters take turns in rendezvous order, which spreads the items. All turns come within a second, and so before an

@@ -1,14 +1,14 @@
 /** Validates the arguments of a group. */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { checkFunction, checkNames, integerOf } from '../api/arguments.js';
-import { bytesOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import { TIMING_NAMES, type Timing, timingOf } from '../api/lease.js';
-import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../recipes/background.js';
-import { checkId, checkName } from '../recipes/layout.js';
-import { GroupKeys, recordOf } from './layout.js';
-import { DEFAULT_EPSILON } from './placement.js';
-import type { Assignment, DistributeOptions } from './types.js';
+import { checkFunction, checkNames, integerOf } from '../api/arguments.ts';
+import { bytesOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import { TIMING_NAMES, type Timing, timingOf } from '../api/lease.ts';
+import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../recipes/background.ts';
+import { checkId, checkName } from '../recipes/layout.ts';
+import { GroupKeys, recordOf } from './layout.ts';
+import { DEFAULT_EPSILON } from './placement.ts';
+import type { Assignment, DistributeOptions } from './types.ts';
 
 export type Work = (assignment: Assignment) => unknown;
 

@@ -1,7 +1,7 @@
-import type { LeaseTiming } from '../api/lease.js';
-import type { CallOptions } from '../backend.js';
-import type { BackgroundOptions } from '../recipes/background.js';
-import type { Ownership } from '../recipes/lock.js';
+import type { LeaseTiming } from '../api/lease.ts';
+import type { CallOptions } from '../backend.ts';
+import type { BackgroundOptions } from '../recipes/background.ts';
+import type { Ownership } from '../recipes/lock.ts';
 
 /** Options of {@link distribute}. IDs, addresses and items have at most 1,024 bytes, and times at most 900 s. */
 export interface DistributeOptions extends LeaseTiming, BackgroundOptions {

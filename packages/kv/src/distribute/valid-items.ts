@@ -1,8 +1,8 @@
-import { checkFunction } from '../api/arguments.js';
-import { describeError } from '../recipes/background.js';
-import { DistributeError, namesOf } from './distribute-error.js';
-import { GROUPS_PREFIX } from './layout.js';
-import { checkItem, checkIterable } from './settings.js';
+import { checkFunction } from '../api/arguments.ts';
+import { describeError } from '../recipes/background.ts';
+import { DistributeError, namesOf } from './distribute-error.ts';
+import { GROUPS_PREFIX } from './layout.ts';
+import { checkItem, checkIterable } from './settings.ts';
 
 function problemWith(item: string): string | undefined {
   try {

@@ -1,13 +1,13 @@
 /** Runs the application's work under one claim, and restarts it until the worker is stopped or gives up. */
 import { isError } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import { isOutage } from '../api/context.js';
-import { type HeldLease, LeaseEnded } from '../api/lease.js';
-import { Scope, wakeUnlessAborted } from '../api/scope.js';
-import { describeError } from '../recipes/background.js';
-import { DistributeError, type DistributeErrorCode } from './distribute-error.js';
-import type { Failures } from './failures.js';
-import type { Settings } from './settings.js';
+import { isOutage } from '../api/context.ts';
+import { type HeldLease, LeaseEnded } from '../api/lease.ts';
+import { Scope, wakeUnlessAborted } from '../api/scope.ts';
+import { describeError } from '../recipes/background.ts';
+import { DistributeError, type DistributeErrorCode } from './distribute-error.ts';
+import type { Failures } from './failures.ts';
+import type { Settings } from './settings.ts';
 
 const OVERDUE = 'Its handover waits for it. Pass the signal to its waits, and do not await close() inside it.';
 const RETURNED =

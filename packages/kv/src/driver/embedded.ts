@@ -3,19 +3,19 @@ import type { Clock } from '@dsys/core/driver';
 import { type HealthIssue, NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { RaftNode } from '@dsys/raft/driver';
-import { KvError } from '../errors.js';
-import type { Command } from '../store/commands.js';
-import { isAdopted } from './backup/backup-revisions.js';
-import { EmbeddedBackend } from './embedded-backend.js';
-import { LeaseRequests } from './leases/lease-requests.js';
-import { LeaseTimers } from './leases/lease-timers.js';
-import type { LocalBackend } from './local-backend.js';
-import { LocalStore } from './local-store.js';
-import { AutoCompaction } from './maintenance/auto-compaction.js';
-import { HashCheck } from './maintenance/hash-check.js';
-import type { KvSettings } from './options.js';
-import { Proposer } from './requests/proposer.js';
-import { quotaWarnings } from './telemetry/health.js';
+import { KvError } from '../errors.ts';
+import type { Command } from '../store/commands.ts';
+import { isAdopted } from './backup/backup-revisions.ts';
+import { EmbeddedBackend } from './embedded-backend.ts';
+import { LeaseRequests } from './leases/lease-requests.ts';
+import { LeaseTimers } from './leases/lease-timers.ts';
+import type { LocalBackend } from './local-backend.ts';
+import { LocalStore } from './local-store.ts';
+import { AutoCompaction } from './maintenance/auto-compaction.ts';
+import { HashCheck } from './maintenance/hash-check.ts';
+import type { KvSettings } from './options.ts';
+import { Proposer } from './requests/proposer.ts';
+import { quotaWarnings } from './telemetry/health.ts';
 
 /** The parts of a running member. */
 export interface Embedded {

@@ -13,16 +13,16 @@ import * as shared from '@dsys/core/service/internal';
 import type { RaftNode } from '@dsys/raft/driver';
 import type { NodeId } from '@dsys/transport';
 import type { Credentials } from '@dsys/transport/tcp';
-import { Kv } from '../api/kv.js';
-import type { CallOptions } from '../backend.js';
-import { CALL_NAMES } from '../backend-options.js';
-import { backUp, type KvBackup } from './backup/backup.js';
-import { adoptRevisions } from './backup/backup-revisions.js';
-import type { Embedded } from './embedded.js';
-import type { LocalBackend, StoreStatus } from './local-backend.js';
-import { numericClusterId, numericMemberId, transferLeadership } from './maintenance/members.js';
-import { StatusReports } from './maintenance/status-reports.js';
-import { observeStore } from './telemetry/metrics.js';
+import { Kv } from '../api/kv.ts';
+import type { CallOptions } from '../backend.ts';
+import { CALL_NAMES } from '../backend-options.ts';
+import { backUp, type KvBackup } from './backup/backup.ts';
+import { adoptRevisions } from './backup/backup-revisions.ts';
+import type { Embedded } from './embedded.ts';
+import type { LocalBackend, StoreStatus } from './local-backend.ts';
+import { numericClusterId, numericMemberId, transferLeadership } from './maintenance/members.ts';
+import { StatusReports } from './maintenance/status-reports.ts';
+import { observeStore } from './telemetry/metrics.ts';
 
 /** A member's role, and the size and position of its copy of the store. */
 export interface KvStatus extends StoreStatus {

@@ -1,6 +1,6 @@
 /** The additions of an embedded member to {@link KvBackend}. The etcd server and the operations build on them. */
-import type { CallOptions, ChangeStream, KvBackend } from '../backend.js';
-import type { RangeRequest, RangeResponse, WatchRequest } from '../model.js';
+import type { CallOptions, ChangeStream, KvBackend } from '../backend.ts';
+import type { RangeRequest, RangeResponse, WatchRequest } from '../model.ts';
 
 /** The size and position of a member's copy of the store. */
 export interface StoreStatus {

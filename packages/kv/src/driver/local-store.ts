@@ -1,15 +1,15 @@
 /** A member's copy of the store, with the work that is not replicated: building responses, watches and freeing memory. */
 import type { Clock } from '@dsys/core/driver';
-import { Compacted } from '../errors.js';
-import type { KvResponse } from '../model.js';
-import type { Outcome } from '../store/execution.js';
-import { KvMachine } from '../store/machine.js';
-import { oldestRevisionOf, ResponseBuilder } from '../store/responses.js';
-import { SLICE_ITEMS, type Sliced } from '../store/slices.js';
-import type { Store } from '../store/store.js';
-import type { KvSettings } from './options.js';
-import { Scheduler } from './scheduler.js';
-import { WatchHub } from './watches/watch-hub.js';
+import { Compacted } from '../errors.ts';
+import type { KvResponse } from '../model.ts';
+import type { Outcome } from '../store/execution.ts';
+import { KvMachine } from '../store/machine.ts';
+import { oldestRevisionOf, ResponseBuilder } from '../store/responses.ts';
+import { SLICE_ITEMS, type Sliced } from '../store/slices.ts';
+import type { Store } from '../store/store.ts';
+import type { KvSettings } from './options.ts';
+import { Scheduler } from './scheduler.ts';
+import { WatchHub } from './watches/watch-hub.ts';
 
 /** A write whose response this member builds when it applies the write. */
 export interface AwaitedWrite {

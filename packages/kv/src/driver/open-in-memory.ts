@@ -7,15 +7,15 @@ import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { type Starting, startEmbedded } from './embedded.js';
-import { type KvMember, kvMemberOf } from './kv-member.js';
+import { type Starting, startEmbedded } from './embedded.ts';
+import { type KvMember, kvMemberOf } from './kv-member.ts';
 import {
   type FixedOptions,
   type InMemoryOptions,
   STORE_OPTION_NAMES,
   type StoreOptions,
   settingsOf,
-} from './options.js';
+} from './options.ts';
 
 /** The options of a member that has no address. */
 export interface SimulatedKvOptions extends StoreOptions, Omit<SimulatedOptions<TuningOptions>, FixedOptions> {}

@@ -6,17 +6,17 @@ import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import type { TuningOptions } from '@dsys/raft';
 import type { RaftNode } from '@dsys/raft/driver';
 import { operatorListener } from '@dsys/raft/operator';
-import { startEmbedded } from './embedded.js';
-import { type KvMember, kvMemberOf } from './kv-member.js';
-import { withHandover } from './maintenance/members.js';
-import { IN_MEMORY_OPTION_NAMES, openInMemory, optionsIn } from './open-in-memory.js';
+import { startEmbedded } from './embedded.ts';
+import { type KvMember, kvMemberOf } from './kv-member.ts';
+import { withHandover } from './maintenance/members.ts';
+import { IN_MEMORY_OPTION_NAMES, openInMemory, optionsIn } from './open-in-memory.ts';
 import {
   type FixedOptions,
   type InMemoryOptions,
   STORE_OPTION_NAMES,
   type StoreOptions,
   settingsOf,
-} from './options.js';
+} from './options.ts';
 
 /**
  * The options of a durable, replicated store. The defaults of `nodeOptions` differ from Raft's: the election timeout is 1

@@ -7,10 +7,10 @@ import type { MemberOptions } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { TuningOptions } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
-import { MAX_REQUEST_BYTES } from '../store/request-codec.js';
-import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from '../store/validation.js';
-import type { HistoryLimits } from './maintenance/auto-compaction.js';
-import type { WatchLimits } from './watches/watch-hub.js';
+import { MAX_REQUEST_BYTES } from '../store/request-codec.ts';
+import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from '../store/validation.ts';
+import type { HistoryLimits } from './maintenance/auto-compaction.ts';
+import type { WatchLimits } from './watches/watch-hub.ts';
 
 /** How much history automatic compaction keeps. It applies whichever limit is reached first. */
 export interface HistoryOptions {

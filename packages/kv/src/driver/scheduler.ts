@@ -1,6 +1,6 @@
 /** Runs sliced work in the background. All work shares one slice per turn of the event loop, in rotation. */
 import type { Clock } from '@dsys/core/driver';
-import type { Sliced } from '../store/slices.js';
+import type { Sliced } from '../store/slices.ts';
 
 export class Scheduler {
   private readonly clock: Clock;

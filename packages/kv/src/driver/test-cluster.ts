@@ -4,9 +4,9 @@ import { type Clock, systemClock } from '@dsys/core/driver';
 import type { SimulatedEnvironment } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { type KvMember, kvMemberOf } from './kv-member.js';
-import { type SimulatedKvOptions, startSimulated } from './open-in-memory.js';
-import { STORE_OPTION_NAMES } from './options.js';
+import { type KvMember, kvMemberOf } from './kv-member.ts';
+import { type SimulatedKvOptions, startSimulated } from './open-in-memory.ts';
+import { STORE_OPTION_NAMES } from './options.ts';
 
 const OPTION_NAMES = { ...shared.COMMON_OPTION_NAMES, ...STORE_OPTION_NAMES, avoidLeadership: true } as const;
 

@@ -2,8 +2,8 @@
 import { describeCauses, isError, type OptionNames } from '@dsys/codec';
 import type { Log } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
-import { checkFunction } from '../api/arguments.js';
-import type { Context } from '../api/context.js';
+import { checkFunction } from '../api/arguments.ts';
+import type { Context } from '../api/context.ts';
 
 /** Options of a recipe that runs in the background until it is closed. */
 export interface BackgroundOptions {

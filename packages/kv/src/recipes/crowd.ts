@@ -10,11 +10,11 @@
  * of the listing have left, and a read after that still finds its own key. The next waiter continues with the same listing.
  */
 import * as shared from '@dsys/core/service/internal';
-import type { Bytes } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import { Scope } from '../api/scope.js';
-import { confirmPlace, type Place, type Waiter, withinTtl } from './place.js';
-import { QueueListing } from './queue-listing.js';
+import type { Bytes } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import { Scope } from '../api/scope.ts';
+import { confirmPlace, type Place, type Waiter, withinTtl } from './place.ts';
+import { QueueListing } from './queue-listing.ts';
 
 /** Number of waiters per store and name that search the queue themselves. For so few, a listing costs more. */
 const MAX_SEARCHERS = 16;

@@ -1,11 +1,11 @@
 /** Service discovery. An instance is the key `service/id`, attached to a lease. */
-import { checkNames } from '../api/arguments.js';
-import type { Context } from '../api/context.js';
-import type { Entry } from '../api/entry.js';
-import { compareBytes } from '../keys.js';
-import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
-import { checkName, isRecipeKey, rangeUnder } from './layout.js';
-import { type LiveView, RangeView } from './live-view.js';
+import { checkNames } from '../api/arguments.ts';
+import type { Context } from '../api/context.ts';
+import type { Entry } from '../api/entry.ts';
+import { compareBytes } from '../keys.ts';
+import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.ts';
+import { checkName, isRecipeKey, rangeUnder } from './layout.ts';
+import { type LiveView, RangeView } from './live-view.ts';
 
 /** A registered instance of a service. `text()` and `json()` return the value that it registered. */
 export interface Instance extends Entry {

@@ -1,17 +1,17 @@
 /** Leader election: a lock whose key holds a value that others can observe. */
 
-import { callOptionsOf, checkNames } from '../api/arguments.js';
-import { type Bytes, bytesOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import { type Entry, entryOf } from '../api/entry.js';
-import type { CallOptions, ReadOptions } from '../backend.js';
-import { CALL_NAMES, READ_NAMES } from '../backend-options.js';
-import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
-import { checkName, isContender, rangeUnder } from './layout.js';
-import { type LiveView, RangeView } from './live-view.js';
-import { acquire, type LockOptions, type Ownership, ownershipOf } from './lock.js';
-import { isQueued } from './place.js';
-import { findContender, type Ticket } from './queue.js';
+import { callOptionsOf, checkNames } from '../api/arguments.ts';
+import { type Bytes, bytesOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import { type Entry, entryOf } from '../api/entry.ts';
+import type { CallOptions, ReadOptions } from '../backend.ts';
+import { CALL_NAMES, READ_NAMES } from '../backend-options.ts';
+import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.ts';
+import { checkName, isContender, rangeUnder } from './layout.ts';
+import { type LiveView, RangeView } from './live-view.ts';
+import { acquire, type LockOptions, type Ownership, ownershipOf } from './lock.ts';
+import { isQueued } from './place.ts';
+import { findContender, type Ticket } from './queue.ts';
 
 /** A named election. Candidates become the leader in the order in which they began to campaign. */
 export interface Election {

@@ -1,19 +1,19 @@
 /** Lists the locks, jobs and services in a store. There is no index, so it scans the keys and recognizes their layout. */
 
-import { callOptionsOf } from '../api/arguments.js';
-import { bytesOf, losslessTextOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import { Entry } from '../api/entry.js';
-import { pagesOf } from '../api/scan.js';
-import type { ReadOptions } from '../backend.js';
-import { READ_NAMES } from '../backend-options.js';
-import { prefixRange } from '../keys.js';
-import type { KeyValue, RangeResponse } from '../model.js';
-import type { Instance } from './discovery.js';
-import { claimIn, runIn, scheduleIn } from './jobs/records.js';
-import type { RunRecord } from './jobs/types.js';
-import { checkPrefix, isContender, isRecipeKey, LAST_RUN, LAST_TICK, LIMIT, SCHEDULE, slotOf } from './layout.js';
-import { limitIn } from './semaphore.js';
+import { callOptionsOf } from '../api/arguments.ts';
+import { bytesOf, losslessTextOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import { Entry } from '../api/entry.ts';
+import { pagesOf } from '../api/scan.ts';
+import type { ReadOptions } from '../backend.ts';
+import { READ_NAMES } from '../backend-options.ts';
+import { prefixRange } from '../keys.ts';
+import type { KeyValue, RangeResponse } from '../model.ts';
+import type { Instance } from './discovery.ts';
+import { claimIn, runIn, scheduleIn } from './jobs/records.ts';
+import type { RunRecord } from './jobs/types.ts';
+import { checkPrefix, isContender, isRecipeKey, LAST_RUN, LAST_TICK, LIMIT, SCHEDULE, slotOf } from './layout.ts';
+import { limitIn } from './semaphore.ts';
 
 /** Options of {@link Kv.listLocks}, {@link Kv.listJobs} and {@link Kv.listServices}. `timeoutMs` applies to each request. */
 export interface InspectOptions extends ReadOptions {

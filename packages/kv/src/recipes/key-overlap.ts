@@ -6,9 +6,9 @@
  * once it has read all earlier keys under `name/`. Behind a long queue, the refusal can therefore come after a wait.
  */
 import type { BadOption } from '@dsys/codec';
-import { textOf } from '../api/bytes.js';
-import type { KeyValue } from '../model.js';
-import { isRecipeKey } from './layout.js';
+import { textOf } from '../api/bytes.ts';
+import type { KeyValue } from '../model.ts';
+import { isRecipeKey } from './layout.ts';
 
 /** The refusal of a name. */
 export class KeyOverlap extends RangeError implements BadOption {

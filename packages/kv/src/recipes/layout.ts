@@ -9,9 +9,9 @@
  * key `a/x`. Only keys of the exact form count here. Both sides still see all contenders for the same name.
  */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { type Bytes, keyOf, textOf } from '../api/bytes.js';
-import { compareBytes, prefixRange } from '../keys.js';
-import type { KeyRange, KeyValue } from '../model.js';
+import { type Bytes, keyOf, textOf } from '../api/bytes.ts';
+import { compareBytes, prefixRange } from '../keys.ts';
+import type { KeyRange, KeyValue } from '../model.ts';
 
 /** The keys of a job. A leading dot keeps a key apart from those that applications have put under the same name. */
 export const LAST_TICK = 'last-tick';

@@ -2,15 +2,15 @@
 import { spacedHex } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { losslessTextOf } from '../api/bytes.js';
-import { type Context, retry } from '../api/context.js';
-import { Entry } from '../api/entry.js';
-import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.js';
-import { closingOnReturn, Deferred, Scope } from '../api/scope.js';
-import { openStream } from '../api/watch.js';
-import { closeWhenCollected } from '../driver/finalizer.js';
-import { Compacted, WatchStalled } from '../errors.js';
-import type { KeyRange, KeyValue } from '../model.js';
+import { losslessTextOf } from '../api/bytes.ts';
+import { type Context, retry } from '../api/context.ts';
+import { Entry } from '../api/entry.ts';
+import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.ts';
+import { closingOnReturn, Deferred, Scope } from '../api/scope.ts';
+import { openStream } from '../api/watch.ts';
+import { closeWhenCollected } from '../driver/finalizer.ts';
+import { Compacted, WatchStalled } from '../errors.ts';
+import type { KeyRange, KeyValue } from '../model.ts';
 
 /**
  * A value that follows the store in the background, through outages and compactions. While the store is unreachable, it

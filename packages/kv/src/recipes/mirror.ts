@@ -1,13 +1,13 @@
 /** A local copy of the keys with a prefix. */
 import { outOfRange } from '@dsys/codec';
-import { checkNames } from '../api/arguments.js';
-import { bytesOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import type { Entry } from '../api/entry.js';
-import { prefixRange } from '../keys.js';
-import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.js';
-import { checkPrefix } from './layout.js';
-import { type LiveView, RangeView } from './live-view.js';
+import { checkNames } from '../api/arguments.ts';
+import { bytesOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import type { Entry } from '../api/entry.ts';
+import { prefixRange } from '../keys.ts';
+import { BACKGROUND_NAMES, type BackgroundOptions, reporterOf } from './background.ts';
+import { checkPrefix } from './layout.ts';
+import { type LiveView, RangeView } from './live-view.ts';
 
 /**
  * A local copy of the keys with a prefix. It always equals the store at one revision, and never goes back. It may lag

@@ -5,11 +5,11 @@
  * `put` had removed the lease. etcd's layout has no mark for that, but the key's history shows an earlier version with
  * a lease. If that history is gone, the key counts as a record, because a refusal loses nothing.
  */
-import { textOf } from '../api/bytes.js';
-import type { Context } from '../api/context.js';
-import type { CallOptions } from '../backend.js';
-import { Compacted } from '../errors.js';
-import type { KeyValue } from '../model.js';
+import { textOf } from '../api/bytes.ts';
+import type { Context } from '../api/context.ts';
+import type { CallOptions } from '../backend.ts';
+import { Compacted } from '../errors.ts';
+import type { KeyValue } from '../model.ts';
 
 /** Each version takes one read, and a record can have millions. */
 const MAX_VERSIONS = 64;

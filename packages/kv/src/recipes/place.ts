@@ -1,9 +1,9 @@
 /** A place in a lock's queue, and the steps of waiting in it. None of them depends on the queue's length. */
 import * as shared from '@dsys/core/service/internal';
-import type { Bytes } from '../api/bytes.js';
-import { type Context, isOutage, retry } from '../api/context.js';
-import { type HeldLease, LeaseEnded } from '../api/lease.js';
-import type { Comparison, KeyValue, RangeResponse } from '../model.js';
+import type { Bytes } from '../api/bytes.ts';
+import { type Context, isOutage, retry } from '../api/context.ts';
+import { type HeldLease, LeaseEnded } from '../api/lease.ts';
+import type { Comparison, KeyValue, RangeResponse } from '../model.ts';
 
 /** A place in a queue. */
 export interface Place {

@@ -1,14 +1,14 @@
 /** The contenders of a queue at one revision. A watch removes those that leave, and later ones are never added. */
 import * as shared from '@dsys/core/service/internal';
-import type { Bytes } from '../api/bytes.js';
-import { type Context, isOutage, retry } from '../api/context.js';
-import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.js';
-import { Scope } from '../api/scope.js';
-import { openStream } from '../api/watch.js';
-import { Compacted } from '../errors.js';
-import type { KeyValue } from '../model.js';
-import { isContender, isRecipeKey, rangeUnder } from './layout.js';
-import type { Place, Rival } from './place.js';
+import type { Bytes } from '../api/bytes.ts';
+import { type Context, isOutage, retry } from '../api/context.ts';
+import { DEFAULT_PAGE_SIZE, pagesOf } from '../api/scan.ts';
+import { Scope } from '../api/scope.ts';
+import { openStream } from '../api/watch.ts';
+import { Compacted } from '../errors.ts';
+import type { KeyValue } from '../model.ts';
+import { isContender, isRecipeKey, rangeUnder } from './layout.ts';
+import type { Place, Rival } from './place.ts';
 
 /** Time after which a listing whose watch has failed is replaced. */
 const RELIST_MS = 1000;

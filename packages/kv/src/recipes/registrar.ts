@@ -9,17 +9,17 @@
  */
 
 import * as shared from '@dsys/core/service/internal';
-import { type Context, isFull, retry } from '../api/context.js';
-import { grantLease, type HeldLease, type Timing } from '../api/lease.js';
-import { type Deferred, Scope } from '../api/scope.js';
-import { openStream } from '../api/watch.js';
-import type { CallOptions } from '../backend.js';
-import { Compacted } from '../errors.js';
-import type { KeyValue, RangeResponse, TxnRequest } from '../model.js';
-import { untilDeleted } from './key-monitor.js';
-import { refusePermanentRecord } from './permanent-record.js';
-import { withinTtl } from './place.js';
-import { isRecoverable } from './queue.js';
+import { type Context, isFull, retry } from '../api/context.ts';
+import { grantLease, type HeldLease, type Timing } from '../api/lease.ts';
+import { type Deferred, Scope } from '../api/scope.ts';
+import { openStream } from '../api/watch.ts';
+import type { CallOptions } from '../backend.ts';
+import { Compacted } from '../errors.ts';
+import type { KeyValue, RangeResponse, TxnRequest } from '../model.ts';
+import { untilDeleted } from './key-monitor.ts';
+import { refusePermanentRecord } from './permanent-record.ts';
+import { withinTtl } from './place.ts';
+import { isRecoverable } from './queue.ts';
 
 interface Settings {
   readonly key: Uint8Array;

@@ -11,16 +11,16 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import { OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { callOptionsOf, checkFunction, flagOf } from '../api/arguments.js';
-import { type Bytes, bytesOf, keyOf, losslessTextOf, textOf } from '../api/bytes.js';
-import { type Context, isFull, remainingMs } from '../api/context.js';
-import { jsonOf } from '../api/json.js';
-import { wakeAt } from '../api/scope.js';
-import type { UpdateOptions } from '../api/types.js';
-import { inSteps, sendWithTtl, ttlOf } from '../api/write.js';
-import type { CallOptions } from '../backend.js';
-import { CALL_NAMES } from '../backend-options.js';
-import type { KeyValue, KvRequest, RangeResponse } from '../model.js';
+import { callOptionsOf, checkFunction, flagOf } from '../api/arguments.ts';
+import { type Bytes, bytesOf, keyOf, losslessTextOf, textOf } from '../api/bytes.ts';
+import { type Context, isFull, remainingMs } from '../api/context.ts';
+import { jsonOf } from '../api/json.ts';
+import { wakeAt } from '../api/scope.ts';
+import type { UpdateOptions } from '../api/types.ts';
+import { inSteps, sendWithTtl, ttlOf } from '../api/write.ts';
+import type { CallOptions } from '../backend.ts';
+import { CALL_NAMES } from '../backend-options.ts';
+import type { KeyValue, KvRequest, RangeResponse } from '../model.ts';
 
 /** A key's value, or `null` if it does not exist. */
 type Value = Uint8Array | null;

@@ -5,9 +5,9 @@
  */
 import { ByteReader, readU8, readVarint, writerPool, writeU8, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import type { KvErrorCode } from '../errors.js';
-import type { KvRequest } from '../model.js';
-import { LARGE_TXN, LEASE_ID, REQUEST } from './request-codec.js';
+import type { KvErrorCode } from '../errors.ts';
+import type { KvRequest } from '../model.ts';
+import { LARGE_TXN, LEASE_ID, REQUEST } from './request-codec.ts';
 
 export const MAX_METADATA_BYTES: number = 16 * 1024;
 export const MAX_METADATA_ITEMS = 1_024;

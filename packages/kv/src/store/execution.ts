@@ -4,12 +4,12 @@
  * does not need; skipping them makes members diverge (https://github.com/etcd-io/etcd/issues/18667).
  */
 import { assert } from '@dsys/codec';
-import type { KvErrorCode } from '../errors.js';
-import { compareBytes, NO_BYTES } from '../keys.js';
-import type { Comparison, DeleteRequest, KvRequest, PutRequest, RangeRequest } from '../model.js';
-import { select } from './range.js';
-import type { Store } from './store.js';
-import { NEVER, NO_SLOT, VERSION_OVERHEAD_BYTES } from './versions.js';
+import type { KvErrorCode } from '../errors.ts';
+import { compareBytes, NO_BYTES } from '../keys.ts';
+import type { Comparison, DeleteRequest, KvRequest, PutRequest, RangeRequest } from '../model.ts';
+import { select } from './range.ts';
+import type { Store } from './store.ts';
+import { NEVER, NO_SLOT, VERSION_OVERHEAD_BYTES } from './versions.ts';
 
 /** A response that refers to versions instead of copying them. It is valid while the revision before it is pinned. */
 export type Outcome = { readonly revision: number } & (

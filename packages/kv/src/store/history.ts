@@ -2,7 +2,7 @@
  * The changes in the order in which they happened. Watches read them, and compaction removes them from the front. A
  * change is a put or a delete of a version, and keeps its *position* in the history for as long as it exists.
  */
-import type { Versions } from './versions.js';
+import type { Versions } from './versions.ts';
 
 const PAGE_SIZE = 2_048;
 /** Positions can exceed 2^32, but `&` still yields their low bits. */

@@ -5,9 +5,9 @@
  * The keys themselves are scattered over the slabs, so comparing with one costs a cache miss. A leaf therefore keeps an
  * *abbreviation* of each key: the first bytes after the prefix that all its keys share, as one number.
  */
-import { compareBytes, isOpenEnded, isSingleKey, NO_BYTES } from '../keys.js';
-import type { KeyRange } from '../model.js';
-import { abbreviate, NEVER, NO_SLOT, type Versions } from './versions.js';
+import { compareBytes, isOpenEnded, isSingleKey, NO_BYTES } from '../keys.ts';
+import type { KeyRange } from '../model.ts';
+import { abbreviate, NEVER, NO_SLOT, type Versions } from './versions.ts';
 
 export interface Leaf {
   /** The lowest key that belongs in this leaf. The next leaf's `lowerBound` ends its range. */

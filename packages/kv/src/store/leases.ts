@@ -8,7 +8,7 @@
  * `docs/decisions/0099-kv-limits.md` has the reasons.
  */
 import { assert } from '@dsys/codec';
-import { NO_SLOT } from './versions.js';
+import { NO_SLOT } from './versions.ts';
 
 /** The bytes that the quota counts for a lease. */
 export const LEASE_BYTES = 256;

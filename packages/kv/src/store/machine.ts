@@ -9,13 +9,13 @@ import {
   MAX_METADATA_ITEMS,
   type Result,
   type Write,
-} from './commands.js';
-import { execute, type Outcome } from './execution.js';
-import { LEASE_BYTES, Lease } from './leases.js';
-import { readSnapshot } from './restore.js';
-import { writeSnapshot } from './snapshot.js';
-import { Store } from './store.js';
-import { MAX_LARGE_TXN_OPERATIONS, validate } from './validation.js';
+} from './commands.ts';
+import { execute, type Outcome } from './execution.ts';
+import { LEASE_BYTES, Lease } from './leases.ts';
+import { readSnapshot } from './restore.ts';
+import { writeSnapshot } from './snapshot.ts';
+import { Store } from './store.ts';
+import { MAX_LARGE_TXN_OPERATIONS, validate } from './validation.ts';
 
 /** The connection to the member that runs the machine. Nothing that it does may affect the state. */
 export interface MachineObserver {

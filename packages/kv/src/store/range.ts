@@ -1,10 +1,10 @@
 /** Range reads. `select` finds the versions without copying them, and `arrange` filters and sorts them in slices. */
-import { compareBytes, isSingleKey } from '../keys.js';
-import type { RangeRequest, RangeResponse } from '../model.js';
-import type { Leaf, LeafVisitor } from './key-index.js';
-import { SLICE_ITEMS, type Sliced } from './slices.js';
-import type { Store } from './store.js';
-import { NO_SLOT, type Versions } from './versions.js';
+import { compareBytes, isSingleKey } from '../keys.ts';
+import type { RangeRequest, RangeResponse } from '../model.ts';
+import type { Leaf, LeafVisitor } from './key-index.ts';
+import { SLICE_ITEMS, type Sliced } from './slices.ts';
+import type { Store } from './store.ts';
+import { NO_SLOT, type Versions } from './versions.ts';
 
 export interface Selection {
   /**

@@ -12,9 +12,9 @@ import {
   writeU64,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { NO_BYTES } from '../keys.js';
-import type { Comparison, KvRequest, PutRequest, RangeRequest, SortField } from '../model.js';
-import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from './validation.js';
+import { NO_BYTES } from '../keys.ts';
+import type { Comparison, KvRequest, PutRequest, RangeRequest, SortField } from '../model.ts';
+import { MAX_LARGE_TXN_OPERATIONS, MAX_TXN_OPERATIONS } from './validation.ts';
 
 /** The highest value of `maxRequestBytes`, and so the bound on a key and its value. A log record holds 4 MiB. */
 export const MAX_REQUEST_BYTES: number = 3 * 2 ** 20;

@@ -1,10 +1,10 @@
 /** Turns an outcome into a response, by copying its versions out of the store in slices. */
-import { KvError } from '../errors.js';
-import type { KeyValue, KvResponse } from '../model.js';
-import type { Outcome } from './execution.js';
-import { arrange } from './range.js';
-import { SLICE_BYTES, type Sliced } from './slices.js';
-import { NO_SLOT, VERSION_OVERHEAD_BYTES, type Versions } from './versions.js';
+import { KvError } from '../errors.ts';
+import type { KeyValue, KvResponse } from '../model.ts';
+import type { Outcome } from './execution.ts';
+import { arrange } from './range.ts';
+import { SLICE_BYTES, type Sliced } from './slices.ts';
+import { NO_SLOT, VERSION_OVERHEAD_BYTES, type Versions } from './versions.ts';
 
 /** Returns the oldest revision whose state the outcome refers to. */
 export function oldestRevisionOf(outcome: Outcome): number {

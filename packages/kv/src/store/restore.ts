@@ -1,12 +1,12 @@
 /** Builds a store from the frames that `snapshot.ts` writes. */
 import { ByteReader, joinBytes, readBytes, readString, readU8, readU32, readVarint } from '@dsys/codec';
-import { NO_BYTES } from '../keys.js';
-import { MAX_METADATA_BYTES } from './commands.js';
-import { Lease } from './leases.js';
-import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.js';
-import { FLAG, KIND, LEASE_EXTENSION, LENGTH_BYTES, MAX_FRAME_BYTES, VERSION } from './snapshot.js';
-import { Store } from './store.js';
-import { NEVER, NO_SLOT } from './versions.js';
+import { NO_BYTES } from '../keys.ts';
+import { MAX_METADATA_BYTES } from './commands.ts';
+import { Lease } from './leases.ts';
+import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.ts';
+import { FLAG, KIND, LEASE_EXTENSION, LENGTH_BYTES, MAX_FRAME_BYTES, VERSION } from './snapshot.ts';
+import { Store } from './store.ts';
+import { NEVER, NO_SLOT } from './versions.ts';
 
 /** @throws DecodeError if the snapshot is malformed, truncated or from a newer release. */
 export async function readSnapshot(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Store> {

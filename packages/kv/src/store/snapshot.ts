@@ -17,11 +17,11 @@
 import { ByteWriter, writeBytes, writeString, writeU8, writeU32, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { xxh32 } from '@dsys/hash';
-import { keyAfter, NO_BYTES } from '../keys.js';
-import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.js';
-import type { Sliced } from './slices.js';
-import type { Store } from './store.js';
-import { NO_SLOT } from './versions.js';
+import { keyAfter, NO_BYTES } from '../keys.ts';
+import { LEASE_ID, MAX_REQUEST_BYTES } from './request-codec.ts';
+import type { Sliced } from './slices.ts';
+import type { Store } from './store.ts';
+import { NO_SLOT } from './versions.ts';
 
 export const VERSION = { first: 1, withCheckpoints: 2, withImplicitLeases: 3 } as const;
 export const KIND = { header: 1, leases: 2, metadata: 3, versions: 4, changes: 5, end: 6 } as const;

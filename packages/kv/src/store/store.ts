@@ -8,12 +8,12 @@
  * `docs/decisions/0082-key-value-store.md` has the reasons for the store's design.
  */
 import { assert } from '@dsys/codec';
-import { compareBytes } from '../keys.js';
-import type { KeyRange } from '../model.js';
-import { History } from './history.js';
-import { KeyIndex, type Leaf } from './key-index.js';
-import { LEASE_BYTES, type Lease, LeaseTable } from './leases.js';
-import { NEVER, NO_SLOT, Versions } from './versions.js';
+import { compareBytes } from '../keys.ts';
+import type { KeyRange } from '../model.ts';
+import { History } from './history.ts';
+import { KeyIndex, type Leaf } from './key-index.ts';
+import { LEASE_BYTES, type Lease, LeaseTable } from './leases.ts';
+import { NEVER, NO_SLOT, Versions } from './versions.ts';
 
 /** A delete of more than one in this many slots scans all of them. */
 const DENSE_DELETE_RATIO = 32;

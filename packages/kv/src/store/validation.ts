@@ -2,9 +2,9 @@
  * The checks that need no state. They cover both branches of a transaction, and give the same verdicts in the same
  * order as etcd's (`server/etcdserver/api/v3rpc/key.go`), because clients depend on them.
  */
-import type { KvErrorCode } from '../errors.js';
-import { compareBytes, isOpenEnded, rangeIncludes } from '../keys.js';
-import type { KeyRange, KvRequest, TxnRequest } from '../model.js';
+import type { KvErrorCode } from '../errors.ts';
+import { compareBytes, isOpenEnded, rangeIncludes } from '../keys.ts';
+import type { KeyRange, KvRequest, TxnRequest } from '../model.ts';
 
 /** Default length limit of each list of a transaction. A nested transaction gets what its parent's longest list leaves. */
 export const MAX_TXN_OPERATIONS = 128;

@@ -4,8 +4,8 @@
  * `endRevision`, at which it was overwritten or deleted. A delete therefore allocates no tombstone.
  */
 import { Slabs } from '@dsys/core/slabs';
-import { NO_BYTES } from '../keys.js';
-import type { KeyValue } from '../model.js';
+import { NO_BYTES } from '../keys.ts';
+import type { KeyValue } from '../model.ts';
 
 /** The slot that stands for no version. */
 export const NO_SLOT = 0;

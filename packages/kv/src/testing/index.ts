@@ -3,5 +3,5 @@
  *
  * @module
  */
-export type { SimulatedKvOptions } from '../driver/open-in-memory.js';
-export { openKvIn, type TestKvCluster, type TestKvClusterOptions, testKvCluster } from '../driver/test-cluster.js';
+export type { SimulatedKvOptions } from '../driver/open-in-memory.ts';
+export { openKvIn, type TestKvCluster, type TestKvClusterOptions, testKvCluster } from '../driver/test-cluster.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { bytesOf } from '../../src/api/bytes.js';
-import { cron, type Kv, openKv } from '../../src/index.js';
+import { bytesOf } from '../../src/api/bytes.ts';
+import { cron, type Kv, openKv } from '../../src/index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests pass arguments that the types reject.
 let kv: any;

@@ -1,8 +1,8 @@
 /** Every callback sees the `AsyncLocalStorage` value of the code that passed it in, whatever runs beside it. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterAll, expect, test } from 'vitest';
-import type { Kv } from '../../src/api/index.js';
-import { failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import type { Kv } from '../../src/api/index.ts';
+import { failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 const tenant = new AsyncLocalStorage<string>();
 afterAll(() => tenant.disable());

@@ -2,12 +2,12 @@
 import { getEventListeners } from 'node:events';
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import { Compacted } from '../../src/errors.js';
-import { borrow } from '../backends.js';
-import { take } from '../iteration.js';
-import { track } from '../virtual-cluster.js';
-import { failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import { Kv } from '../../src/api/index.ts';
+import { Compacted } from '../../src/errors.ts';
+import { borrow } from '../backends.ts';
+import { take } from '../iteration.ts';
+import { track } from '../virtual-cluster.ts';
+import { failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 describe('close', () => {
   test('resolves only after the backend has closed', async () => {

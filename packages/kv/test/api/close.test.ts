@@ -1,7 +1,7 @@
 /** Closing a store while work runs under its locks, on virtual time. */
 import { expect, test } from 'vitest';
-import type { Kv, Ownership } from '../../src/api/index.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
+import type { Kv, Ownership } from '../../src/api/index.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
 
 const TTL = { ttlSeconds: 1 };
 

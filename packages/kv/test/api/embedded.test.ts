@@ -1,11 +1,11 @@
 /** The shared suite on two members. Virtual time advances whenever a test is waiting. */
 import { ManualClock } from '@dsys/core/driver';
 import { beforeEach, onTestFinished } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import { type TestKvCluster, testKvCluster } from '../../src/testing/index.js';
-import { borrow } from '../backends.js';
-import { kvSuite } from '../suite/suite.js';
-import { virtualTime } from '../virtual-cluster.js';
+import { Kv } from '../../src/api/index.ts';
+import { type TestKvCluster, testKvCluster } from '../../src/testing/index.ts';
+import { borrow } from '../backends.ts';
+import { kvSuite } from '../suite/suite.ts';
+import { virtualTime } from '../virtual-cluster.ts';
 
 /** The clock then stops, so a test that still waits fails. */
 const MAX_TEST_MS = 3_000;

@@ -1,9 +1,9 @@
 /** Every method and recipe of the API keeps the order of writes, watches and releases that `write.ts` and `lease.ts` state. */
 import { describe, expect, test } from 'vitest';
-import type { Kv, KvNamespace, Lock } from '../../src/api/index.js';
-import { take } from '../iteration.js';
-import { track } from '../virtual-cluster.js';
-import { virtualInstances } from '../virtual-instances.js';
+import type { Kv, KvNamespace, Lock } from '../../src/api/index.ts';
+import { take } from '../iteration.ts';
+import { track } from '../virtual-cluster.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 /** Each changes the key `app/slow`, which has the value `old`. */
 const WRITES: [string, (kv: KvNamespace) => Promise<unknown>][] = [

@@ -7,9 +7,9 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { connect, replicate } from '@dsys/raft/service';
 import { openTcp } from '@dsys/transport/tcp';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { serveEtcd } from '../../src/etcd-server.js';
-import { openKv } from '../../src/index.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { serveEtcd } from '../../src/etcd-server.ts';
+import { openKv } from '../../src/index.ts';
 
 const folder = newFolder('dsys-inspection-');
 const secretOf = (name: string) => `confidential-${name}-0123456789abcdefghijklmnopqrstuvwxyz`;

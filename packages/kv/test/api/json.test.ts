@@ -1,7 +1,7 @@
 /** The values that `putJson` and `updateJson` accept and refuse. */
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { jsonOf } from '../../src/api/json.js';
+import { jsonOf } from '../../src/api/json.ts';
 
 class Point {
   x = 1;

@@ -1,10 +1,10 @@
 /** Bursts of calls, and the locks that are held meanwhile. */
 import { NotApplied } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import type { Kv } from '../../src/api/index.js';
-import { PendingWrites } from '../../src/pending-writes.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
-import { failBefore, puts, virtualInstances } from '../virtual-instances.js';
+import type { Kv } from '../../src/api/index.ts';
+import { PendingWrites } from '../../src/pending-writes.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
+import { failBefore, puts, virtualInstances } from '../virtual-instances.ts';
 
 /** Eight of these fill the window of 8 MiB. */
 const LARGE = new Uint8Array(2 ** 20);

@@ -1,10 +1,10 @@
 /** The timing rules of leases and locks, on virtual time. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import type { KvBackend } from '../../src/backend.js';
-import { Compacted, WatchStalled } from '../../src/errors.js';
-import { take } from '../iteration.js';
-import { pausable, skewedClock, track, virtualCluster } from '../virtual-cluster.js';
+import type { KvBackend } from '../../src/backend.ts';
+import { Compacted, WatchStalled } from '../../src/errors.ts';
+import { take } from '../iteration.ts';
+import { pausable, skewedClock, track, virtualCluster } from '../virtual-cluster.ts';
 
 const TTL = { ttlSeconds: 3 };
 

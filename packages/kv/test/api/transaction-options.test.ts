@@ -1,6 +1,6 @@
 /** An unknown option in a transaction is an error, because ignoring it could weaken a condition or widen a deletion. */
 import { expect, test } from 'vitest';
-import { virtualInstances } from '../virtual-instances.js';
+import { virtualInstances } from '../virtual-instances.ts';
 
 test.each<[string, object]>([
   ['txn condition: unknown option "revision"', { if: [{ key: 'k', exists: true, revision: 7 }] }],

@@ -1,7 +1,7 @@
 /** The cases that a run must reach, so that agreement between the servers means something. */
-import { ENUMS, type Message, type MessageInit, type ResponseOf } from '../../src/etcd/proto/index.js';
-import type { Request } from './requests.js';
-import type { Refusal } from './wire-client.js';
+import { ENUMS, type Message, type MessageInit, type ResponseOf } from '../../src/etcd/proto/index.ts';
+import type { Request } from './requests.ts';
+import type { Refusal } from './wire-client.ts';
 
 const RANGE_OPTIONS = [
   'revision',

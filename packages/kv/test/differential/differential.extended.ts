@@ -1,11 +1,11 @@
 /** Sends the same 10,000 random calls to our server and to a real etcd. A higher DSYS_SCALE runs more seeds. */
 import { describeWith, ETCD } from '@dsys/machine-kit';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
-import { startTestEtcd } from '../../src/etcd-server.js';
-import { startEtcd } from '../etcd/processes.js';
-import { REQUIRED_CASES } from './coverage.js';
-import { DifferentialRun } from './run.js';
-import { WireClient } from './wire-client.js';
+import { startTestEtcd } from '../../src/etcd-server.ts';
+import { startEtcd } from '../etcd/processes.ts';
+import { REQUIRED_CASES } from './coverage.ts';
+import { DifferentialRun } from './run.ts';
+import { WireClient } from './wire-client.ts';
 
 const { DSYS_SEED, DSYS_SCALE = '1' } = process.env;
 const seeds =

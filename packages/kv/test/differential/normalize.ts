@@ -1,6 +1,6 @@
 /** Removes from a response what two correct servers may disagree about. Everything else is compared. */
-import type { Message, MessageInit, ResponseOf } from '../../src/etcd/proto/index.js';
-import type { Request } from './requests.js';
+import type { Message, MessageInit, ResponseOf } from '../../src/etcd/proto/index.ts';
+import type { Request } from './requests.ts';
 
 /** Returns readable JSON. IDs and the Raft term differ between clusters, so it shows only whether they are set. */
 export const show = (message: unknown): string =>

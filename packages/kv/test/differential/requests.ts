@@ -1,6 +1,6 @@
 /** Random requests in etcd's wire format. Keys, values and leases come from small sets, so that requests collide. */
 import { below, between, chance, pick, type Random } from '@dsys/core';
-import type { MessageInit, MethodName, RequestInitOf } from '../../src/etcd/proto/index.js';
+import type { MessageInit, MethodName, RequestInitOf } from '../../src/etcd/proto/index.ts';
 
 export type Request = { [M in MethodName]: { method: M; message: RequestInitOf<M> } }[MethodName];
 

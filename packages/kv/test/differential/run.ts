@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { between, chance, pick, type Random, seededRandom } from '@dsys/core';
 import { expect } from 'vitest';
-import { hasFix } from '../../src/etcd/client/watch-stream.js';
-import type { Message, ResponseOf } from '../../src/etcd/proto/index.js';
-import { casesOf, casesOfEvent } from './coverage.js';
-import { normalize, show } from './normalize.js';
-import { type Request, Requests } from './requests.js';
-import type { WatchLog, WireClient } from './wire-client.js';
+import { hasFix } from '../../src/etcd/client/watch-stream.ts';
+import type { Message, ResponseOf } from '../../src/etcd/proto/index.ts';
+import { casesOf, casesOfEvent } from './coverage.ts';
+import { normalize, show } from './normalize.ts';
+import { type Request, Requests } from './requests.ts';
+import type { WatchLog, WireClient } from './wire-client.ts';
 
 const MARKER = Buffer.from('marker');
 const MARKER_WATCH = 1_000_000n;

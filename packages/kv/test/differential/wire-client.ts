@@ -1,10 +1,10 @@
 /** A client without retries or interpretation, which records what a server sends. */
 import { systemClock } from '@dsys/core/driver';
-import { Call, encodeRequest } from '../../src/etcd/client/call.js';
-import { Connection } from '../../src/etcd/client/connection.js';
-import type { Failure } from '../../src/etcd/client/failure.js';
-import { clientSettingsOf } from '../../src/etcd/client/options.js';
-import type { Message, MessageInit, MethodName, RequestInitOf, ResponseOf } from '../../src/etcd/proto/index.js';
+import { Call, encodeRequest } from '../../src/etcd/client/call.ts';
+import { Connection } from '../../src/etcd/client/connection.ts';
+import type { Failure } from '../../src/etcd/client/failure.ts';
+import { clientSettingsOf } from '../../src/etcd/client/options.ts';
+import type { Message, MessageInit, MethodName, RequestInitOf, ResponseOf } from '../../src/etcd/proto/index.ts';
 
 export type Refusal = { refusal: { code: number; message: string } };
 

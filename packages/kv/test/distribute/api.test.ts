@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { Deferred } from '../../src/api/scope.js';
-import { type DistributeError, validItems } from '../../src/distribute/index.js';
-import { track } from '../virtual-cluster.js';
-import { ITEMS, shareOf, virtualGroup } from './harness.js';
+import { Deferred } from '../../src/api/scope.ts';
+import { type DistributeError, validItems } from '../../src/distribute/index.ts';
+import { track } from '../virtual-cluster.ts';
+import { ITEMS, shareOf, virtualGroup } from './harness.ts';
 
 describe('waitForOwner', () => {
   test('during a handover, the previous owner waits for the next one', async () => {

@@ -1,9 +1,9 @@
 /** The bounds and the ends of failure streaks and holds, on a clock without a store. */
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
-import { Alarm } from '../../src/distribute/alarm.js';
-import { Failures, failingClaimMs } from '../../src/distribute/failures.js';
-import { Holds } from '../../src/distribute/holds.js';
+import { Alarm } from '../../src/distribute/alarm.ts';
+import { Failures, failingClaimMs } from '../../src/distribute/failures.ts';
+import { Holds } from '../../src/distribute/holds.ts';
 
 const TTL_MS = 10_000;
 

@@ -1,15 +1,15 @@
 import { NotApplied } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import { Deferred } from '../../src/api/scope.js';
-import { type Assignment, DistributeError, distribute } from '../../src/distribute/index.js';
-import { GroupKeys, GroupView } from '../../src/distribute/layout.js';
-import { KvError } from '../../src/errors.js';
-import type { KvRequest } from '../../src/model.js';
-import { borrow } from '../backends.js';
-import { pausable, track } from '../virtual-cluster.js';
-import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE } from '../virtual-instances.js';
-import { ITEMS, PREFIX, virtualGroup } from './harness.js';
+import { Kv } from '../../src/api/index.ts';
+import { Deferred } from '../../src/api/scope.ts';
+import { type Assignment, DistributeError, distribute } from '../../src/distribute/index.ts';
+import { GroupKeys, GroupView } from '../../src/distribute/layout.ts';
+import { KvError } from '../../src/errors.ts';
+import type { KvRequest } from '../../src/model.ts';
+import { borrow } from '../backends.ts';
+import { pausable, track } from '../virtual-cluster.ts';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE } from '../virtual-instances.ts';
+import { ITEMS, PREFIX, virtualGroup } from './harness.ts';
 
 const ONE = ['room-0'];
 const claims = puts('/claims/');

@@ -1,13 +1,13 @@
 /** Instances of a group on virtual time, whose work records its assignments. */
-import type { KvNamespace } from '../../src/api/index.js';
+import type { KvNamespace } from '../../src/api/index.ts';
 import {
   type Assignment,
   type DistributeError,
   type DistributeOptions,
   distribute,
-} from '../../src/distribute/index.js';
-import { place } from '../../src/distribute/placement.js';
-import { virtualInstances } from '../virtual-instances.js';
+} from '../../src/distribute/index.ts';
+import { place } from '../../src/distribute/placement.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 export const ITEMS = Array.from({ length: 8 }, (_, i) => `room-${i}`);
 export const PREFIX = '.dsys/groups/v1/rooms/';

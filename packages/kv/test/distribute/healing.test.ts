@@ -1,8 +1,8 @@
 /** Items find a healthy worker during a lasting fault, and the group returns to its placement afterwards. */
 import { describe, expect, test } from 'vitest';
-import { Deferred } from '../../src/api/scope.js';
-import type { Assignment } from '../../src/distribute/index.js';
-import { failing, ITEMS, PREFIX, shareOf, virtualGroup } from './harness.js';
+import { Deferred } from '../../src/api/scope.ts';
+import type { Assignment } from '../../src/distribute/index.ts';
+import { failing, ITEMS, PREFIX, shareOf, virtualGroup } from './harness.ts';
 
 const [OF_A, OF_B] = [shareOf('a', ['a', 'b']), shareOf('b', ['a', 'b'])];
 const normal = (running: string[]) => ({ ready: true, running, failing: [], adopted: [], unclaimed: [] });

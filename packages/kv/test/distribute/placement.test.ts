@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { place } from '../../src/distribute/placement.js';
-import { itemsOf } from '../../src/distribute/settings.js';
+import { place } from '../../src/distribute/placement.ts';
+import { itemsOf } from '../../src/distribute/settings.ts';
 
 const named = (prefix: string, count: number) => Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 

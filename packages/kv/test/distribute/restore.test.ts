@@ -1,7 +1,7 @@
 /** A second store plays a restored etcd. As there, the watches of the old history report no error. */
 import { expect, onTestFinished, test } from 'vitest';
-import { testKvCluster } from '../../src/testing/index.js';
-import { PREFIX, virtualGroup } from './harness.js';
+import { testKvCluster } from '../../src/testing/index.ts';
+import { PREFIX, virtualGroup } from './harness.ts';
 
 async function setUp() {
   const { join, instance, store, clock, finish, elapse } = await virtualGroup();

@@ -11,9 +11,9 @@
  * Times are in seconds.
  */
 import { expect, test } from 'vitest';
-import { Deferred } from '../../src/api/scope.js';
-import type { Assignment, DistributeOptions } from '../../src/distribute/index.js';
-import { virtualGroup } from './harness.js';
+import { Deferred } from '../../src/api/scope.ts';
+import type { Assignment, DistributeOptions } from '../../src/distribute/index.ts';
+import { virtualGroup } from './harness.ts';
 
 const IDS = ['a', 'b', 'c'];
 const ITEMS = Array.from({ length: 12 }, (_, i) => `tenant-${i}`);

@@ -1,10 +1,10 @@
 /** Invalid arguments of the calls that do not go through the log. */
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { EmbeddedBackend } from '../../src/driver/embedded-backend.js';
-import { newDir, restore } from '../restore-harness.js';
-import { range } from '../store/harness.js';
-import { virtualInstances } from '../virtual-instances.js';
+import type { EmbeddedBackend } from '../../src/driver/embedded-backend.ts';
+import { newDir, restore } from '../restore-harness.ts';
+import { range } from '../store/harness.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 test('a lookup refuses an empty key, and a renewal refuses a lease ID that is not a bigint', async () => {
   const { store, finish } = await virtualInstances();

@@ -2,11 +2,11 @@
 
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test } from 'vitest';
-import { Proposer } from '../../src/driver/requests/proposer.js';
-import { checkRequest, refusalError } from '../../src/driver/requests/request-checks.js';
-import { decodeCommand, encodeResults } from '../../src/store/commands.js';
-import { bytes, del, put, range, text, txn } from '../store/harness.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
+import { Proposer } from '../../src/driver/requests/proposer.ts';
+import { checkRequest, refusalError } from '../../src/driver/requests/request-checks.ts';
+import { decodeCommand, encodeResults } from '../../src/store/commands.ts';
+import { bytes, del, put, range, text, txn } from '../store/harness.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
 
 describe('request checks', () => {
   const comparing = (more: object) => ({

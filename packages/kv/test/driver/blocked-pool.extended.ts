@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { blockThreadPool, newFolder } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { beforeEach, expect, test } from 'vitest';
-import { openKv } from '../../src/index.js';
+import { openKv } from '../../src/index.ts';
 
 beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs mkfifo'));
 

@@ -1,10 +1,10 @@
 /** Watches and reads on a member that has fallen behind. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { Scheduler } from '../../src/driver/scheduler.js';
-import { WatchHub } from '../../src/driver/watches/watch-hub.js';
-import { bytes, Machine, put, snapshotOf, text } from '../store/harness.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
+import { Scheduler } from '../../src/driver/scheduler.ts';
+import { WatchHub } from '../../src/driver/watches/watch-hub.ts';
+import { bytes, Machine, put, snapshotOf, text } from '../store/harness.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
 
 test('a watch that is already waiting receives the changes in an installed snapshot', async () => {
   const [follower, leader, clock] = [new Machine(), new Machine(), new ManualClock()];

@@ -1,9 +1,9 @@
 /** The embedded member on a three-member cluster, in virtual time. */
 import { expect, test } from 'vitest';
-import { openKv as openInBrowser } from '../../src/browser.js';
-import { openKv } from '../../src/index.js';
-import { bytes } from '../store/harness.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
+import { openKv as openInBrowser } from '../../src/browser.ts';
+import { openKv } from '../../src/index.ts';
+import { bytes } from '../store/harness.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
 
 test('a leader that is cut off does not renew a lease, and does not expire one that its successor renews', async () => {
   const { cluster, leader, a, finish, elapse } = await virtualCluster();

@@ -6,10 +6,10 @@ import { restoreCluster } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openKvIn, testKvCluster } from '../../src/testing/index.js';
-import { take } from '../iteration.js';
-import { track, virtualCluster, virtualTime } from '../virtual-cluster.js';
-import { virtualInstances } from '../virtual-instances.js';
+import { openKvIn, testKvCluster } from '../../src/testing/index.ts';
+import { take } from '../iteration.ts';
+import { track, virtualCluster, virtualTime } from '../virtual-cluster.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 const TIMED_OUT = { reason: { name: 'NotApplied', code: 'timeout' } };
 

@@ -1,11 +1,11 @@
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { HashCheck } from '../../src/driver/maintenance/hash-check.js';
-import { Scheduler } from '../../src/driver/scheduler.js';
-import type { KvMember } from '../../src/index.js';
-import { Store } from '../../src/store/store.js';
-import { bytes } from '../store/harness.js';
-import { virtualCluster } from '../virtual-cluster.js';
+import { HashCheck } from '../../src/driver/maintenance/hash-check.ts';
+import { Scheduler } from '../../src/driver/scheduler.ts';
+import type { KvMember } from '../../src/index.ts';
+import { Store } from '../../src/store/store.ts';
+import { bytes } from '../store/harness.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 describe('a checksum', () => {
   /** Members of different releases compare checksums, so this value is frozen. */

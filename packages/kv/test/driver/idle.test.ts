@@ -1,6 +1,6 @@
 /** An idle member sets few timers, and its sleeping tasks still do their work. */
 import { expect, test, vi } from 'vitest';
-import { virtualCluster } from '../virtual-cluster.js';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 test('an idle member sets at most 600 timers per minute, also with a lease', async () => {
   const { clock, leader, finish, elapse } = await virtualCluster();

@@ -1,9 +1,9 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { IntervalTree } from '../../src/driver/watches/interval-tree.js';
-import { prefixRange, rangeIncludes, ZERO_BYTE } from '../../src/keys.js';
-import type { KeyRange } from '../../src/model.js';
-import { bytes } from '../store/harness.js';
+import { IntervalTree } from '../../src/driver/watches/interval-tree.ts';
+import { prefixRange, rangeIncludes, ZERO_BYTE } from '../../src/keys.ts';
+import type { KeyRange } from '../../src/model.ts';
+import { bytes } from '../store/harness.ts';
 
 /** Returns the height of a subtree, and throws if any of its nodes is out of balance. */
 function balancedHeight(node): number {

@@ -1,4 +1,4 @@
 import { testLargestCall } from '@dsys/scenario-kit/largest-call';
-import { judge, service } from '../../sim/kv-large-calls.system.js';
+import { judge, service } from '../../sim/kv-large-calls.system.ts';
 
 testLargestCall('kv', service, judge);

@@ -1,6 +1,6 @@
 import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { systems } from '../../sim/lasting.systems.js';
+import { systems } from '../../sim/lasting.systems.ts';
 
 test('kv-lasting reports no stall if the simulator sends every call to a member without a link to the leader', async () => {
   const { system, options } = systems['kv-lasting'];

@@ -3,15 +3,15 @@ import { ManualClock } from '@dsys/core/driver';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
-import { backUp } from '../../src/driver/backup/backup.js';
-import { adoptRevisions } from '../../src/driver/backup/backup-revisions.js';
-import { LocalStore } from '../../src/driver/local-store.js';
-import { AutoCompaction } from '../../src/driver/maintenance/auto-compaction.js';
-import { transferLeadership, withHandover } from '../../src/driver/maintenance/members.js';
-import { quotaWarnings } from '../../src/driver/telemetry/health.js';
-import { encodeCommand } from '../../src/store/commands.js';
-import { bytes, Machine, put } from '../store/harness.js';
-import { track } from '../virtual-cluster.js';
+import { backUp } from '../../src/driver/backup/backup.ts';
+import { adoptRevisions } from '../../src/driver/backup/backup-revisions.ts';
+import { LocalStore } from '../../src/driver/local-store.ts';
+import { AutoCompaction } from '../../src/driver/maintenance/auto-compaction.ts';
+import { transferLeadership, withHandover } from '../../src/driver/maintenance/members.ts';
+import { quotaWarnings } from '../../src/driver/telemetry/health.ts';
+import { encodeCommand } from '../../src/store/commands.ts';
+import { bytes, Machine, put } from '../store/harness.ts';
+import { track } from '../virtual-cluster.ts';
 
 describe('automatic compaction', () => {
   test('targets the revision that was current maxAgeMs ago, once, and only if there is history', () => {

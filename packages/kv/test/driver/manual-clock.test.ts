@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { testKvCluster } from '../../src/testing/index.js';
+import { testKvCluster } from '../../src/testing/index.ts';
 
 test('a test cluster on a ManualClock starts, and expires a key when the test advances the clock', async () => {
   const clock = new ManualClock();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { virtualCluster } from '../virtual-cluster.js';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 test('K60: a member that was down during a replacement forms a majority with the new member', async () => {
   const { cluster, leader, a, b, finish } = await virtualCluster();

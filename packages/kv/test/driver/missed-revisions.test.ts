@@ -1,7 +1,7 @@
 /** Which revisions a group of watchers reads. Too many would only be slow, so the model of resumed watches misses that. */
 import { expect, test } from 'vitest';
-import { missedRevisions } from '../../src/driver/watches/missed-revisions.js';
-import { bytes, del, finish, Machine, put, txn } from '../store/harness.js';
+import { missedRevisions } from '../../src/driver/watches/missed-revisions.ts';
+import { bytes, del, finish, Machine, put, txn } from '../store/harness.ts';
 
 /** Each range is a prefix, and its first revision to read. */
 function revisionsOf({ store }: Machine, ranges: [prefix: string, from: number][]) {

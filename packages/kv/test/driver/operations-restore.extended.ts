@@ -1,10 +1,10 @@
 import { inChunks } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { startTestEtcd } from '../../src/etcd-server.js';
-import { openKv } from '../../src/index.js';
-import { bytesOf, newDir, restore } from '../restore-harness.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { startTestEtcd } from '../../src/etcd-server.ts';
+import { openKv } from '../../src/index.ts';
+import { bytesOf, newDir, restore } from '../restore-harness.ts';
 
 /** The two forms of one store's backup, and the last revision that the store issued afterwards. */
 const made = { plain: Buffer.alloc(0), withTrailer: Buffer.alloc(0), lastRevision: 0 };

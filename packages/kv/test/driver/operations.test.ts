@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openKv } from '../../src/index.js';
-import { virtualCluster } from '../virtual-cluster.js';
+import { openKv } from '../../src/index.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 describe('a cluster', () => {
   test('reports one leader, and the same numbers for its members on every member', async () => {

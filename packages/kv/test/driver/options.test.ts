@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { settingsOf } from '../../src/driver/options.js';
+import { settingsOf } from '../../src/driver/options.ts';
 
 test("an undefined node option has the store's default, and not Raft's", () => {
   const resolved = (nodeOptions) => settingsOf({ name: 'kv', id: 'a', members: { a: 'a' }, nodeOptions }).nodeOptions;

@@ -1,9 +1,9 @@
 /** The order of a member's writes, and of a leader's lease timers. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { LeaseSchedule } from '../../src/driver/leases/lease-schedule.js';
-import { Machine, put, txn } from '../store/harness.js';
-import { virtualInstances } from '../virtual-instances.js';
+import { LeaseSchedule } from '../../src/driver/leases/lease-schedule.ts';
+import { Machine, put, txn } from '../store/harness.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 test('a transaction does not overtake an earlier put that waits for its batch', async () => {
   const { store, finish } = await virtualInstances();

@@ -1,8 +1,8 @@
 /** The removal of a healthy member just after another has crashed. */
 import { expect, test } from 'vitest';
-import { Status } from '../../src/etcd/grpc/index.js';
-import { clusterHandlers } from '../../src/etcd/server/cluster.js';
-import { virtualCluster } from '../virtual-cluster.js';
+import { Status } from '../../src/etcd/grpc/index.ts';
+import { clusterHandlers } from '../../src/etcd/server/cluster.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 test('MemberRemove names the crashed member before its deadline, writes continue, and MemberAdd cancels the removal', async () => {
   const { clock, cluster, leader, a: healthy, b: crashed, finish } = await virtualCluster();

@@ -6,9 +6,9 @@ import { Readable } from 'node:stream';
 import { inChunks } from '@dsys/machine-kit';
 import { testCluster } from '@dsys/raft/service-testing';
 import { expect, onTestFinished, test } from 'vitest';
-import { paddingAfter } from '../../src/driver/backup/backup-trailer.js';
-import { openKv } from '../../src/index.js';
-import { bytesOf, folder, newDir, restore } from '../restore-harness.js';
+import { paddingAfter } from '../../src/driver/backup/backup-trailer.ts';
+import { openKv } from '../../src/index.ts';
+import { bytesOf, folder, newDir, restore } from '../restore-harness.ts';
 
 async function makeBackups() {
   await using kv = await openKv();

@@ -3,9 +3,9 @@ import { below, chance, pick, seededRandom } from '@dsys/core';
 import { ManualClock } from '@dsys/core/driver';
 import { xxh32 } from '@dsys/hash';
 import { expect, test, vi } from 'vitest';
-import { Scheduler } from '../../src/driver/scheduler.js';
-import { WatchHub } from '../../src/driver/watches/watch-hub.js';
-import { bytes, del, Machine, put, snapshotOf, text, txn } from '../store/harness.js';
+import { Scheduler } from '../../src/driver/scheduler.ts';
+import { WatchHub } from '../../src/driver/watches/watch-hub.ts';
+import { bytes, del, Machine, put, snapshotOf, text, txn } from '../store/harness.ts';
 
 function setUp(maxQueueBytes = 2 ** 20, leafSize = 256) {
   const [machine, clock] = [new Machine({ leafSize }), new ManualClock()];

@@ -2,12 +2,12 @@
 import * as shared from '@dsys/core/service/internal';
 import type { MemoryStorage } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { KvMember } from '../../src/driver/kv-member.js';
-import { serveEtcd } from '../../src/etcd-server.js';
-import { openKvIn } from '../../src/testing/index.js';
-import { connectTo } from '../etcd/scripted-etcd.js';
-import { bytes, clientOf } from '../etcd/server/harness.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
+import type { KvMember } from '../../src/driver/kv-member.ts';
+import { serveEtcd } from '../../src/etcd-server.ts';
+import { openKvIn } from '../../src/testing/index.ts';
+import { connectTo } from '../etcd/scripted-etcd.ts';
+import { bytes, clientOf } from '../etcd/server/harness.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
 
 /** Returns a cluster, and the storage of its follower `a`. */
 async function setUp() {

@@ -1,9 +1,9 @@
 /** Writes with a TTL through a member and a remote client. */
 import { expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { serveEtcd } from '../../src/etcd-server.js';
-import { openKv } from '../../src/index.js';
-import { virtualCluster } from '../virtual-cluster.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { serveEtcd } from '../../src/etcd-server.ts';
+import { openKv } from '../../src/index.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 const DAY = { ttlSeconds: 86_400 };
 /** It has room for 100 leases, of which one may be emptied. */

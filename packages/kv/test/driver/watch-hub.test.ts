@@ -1,8 +1,8 @@
 import { ManualClock } from '@dsys/core/driver';
 import { describe, expect, test, vi } from 'vitest';
-import { Scheduler } from '../../src/driver/scheduler.js';
-import { WatchHub } from '../../src/driver/watches/watch-hub.js';
-import { bytes, del, Machine, put, snapshotOf, text, txn } from '../store/harness.js';
+import { Scheduler } from '../../src/driver/scheduler.ts';
+import { WatchHub } from '../../src/driver/watches/watch-hub.ts';
+import { bytes, del, Machine, put, snapshotOf, text, txn } from '../store/harness.ts';
 
 function setUp(maxQueueBytes = 2 ** 20) {
   const [machine, clock] = [new Machine({ leafSize: 256 }), new ManualClock()];

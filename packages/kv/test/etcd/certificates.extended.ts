@@ -7,8 +7,8 @@ import type { TLSSocket } from 'node:tls';
 import { Authority, describeWith, newFolder, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { startTestEtcd } from '../../src/etcd-server.js';
-import { type KvOptions, openKv } from '../../src/index.js';
+import { startTestEtcd } from '../../src/etcd-server.ts';
+import { type KvOptions, openKv } from '../../src/index.ts';
 
 const MINUTE = 60_000;
 const serialOf = ({ cert }: { cert: string }) => new X509Certificate(cert).serialNumber;

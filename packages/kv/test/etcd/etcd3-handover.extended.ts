@@ -2,8 +2,8 @@
 import { describeWith, ETCD, ETCDCTL } from '@dsys/machine-kit';
 import { Etcd3, EtcdLockFailedError } from 'etcd3';
 import { expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { startEtcd } from './processes.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { startEtcd } from './processes.ts';
 
 async function connectBoth() {
   const server = await startEtcd();

@@ -1,15 +1,15 @@
 /** Each call of etcd's API has the retry policy, the read barrier and the memory budget that its kind requires. */
 import { expect, test } from 'vitest';
-import type { Kv } from '../../src/api/index.js';
-import { frame } from '../../src/etcd/grpc/index.js';
-import { decode, encode } from '../../src/etcd/proto/index.js';
-import { BufferBudget } from '../../src/etcd/server/buffer-budget.js';
-import { kvHandlers } from '../../src/etcd/server/kv.js';
-import type { KvMember } from '../../src/index.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
-import { virtualInstances } from '../virtual-instances.js';
-import { connectTo, type ScriptedCall, scriptedEtcd } from './scripted-etcd.js';
-import { ALL, bytes, serve } from './server/harness.js';
+import type { Kv } from '../../src/api/index.ts';
+import { frame } from '../../src/etcd/grpc/index.ts';
+import { decode, encode } from '../../src/etcd/proto/index.ts';
+import { BufferBudget } from '../../src/etcd/server/buffer-budget.ts';
+import { kvHandlers } from '../../src/etcd/server/kv.ts';
+import type { KvMember } from '../../src/index.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
+import { virtualInstances } from '../virtual-instances.ts';
+import { connectTo, type ScriptedCall, scriptedEtcd } from './scripted-etcd.ts';
+import { ALL, bytes, serve } from './server/harness.ts';
 
 const CALL = { timeoutMs: 100, signal: new AbortController().signal } as never;
 

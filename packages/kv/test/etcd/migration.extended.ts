@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { ETCD, ETCDCTL, testWith } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { exportEtcdSnapshot, type Kv, openKv } from '../../src/index.js';
-import { folder, newDir, restore } from '../restore-harness.js';
-import { etcdctl, startEtcd } from './processes.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { exportEtcdSnapshot, type Kv, openKv } from '../../src/index.ts';
+import { folder, newDir, restore } from '../restore-harness.ts';
+import { etcdctl, startEtcd } from './processes.ts';
 
 const LEASE = 2n ** 63n - 1n;
 const timeoutMs = 60_000;

@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { portOf } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, vi } from 'vitest';
-import { FrameReader, frame } from '../../src/etcd/grpc/index.js';
-import { decode, METHODS, type MethodName, type RequestOf, type ResponseInitOf } from '../../src/etcd/proto/index.js';
-import { type ConnectOptions, connectKv } from '../../src/etcd-client.js';
+import { FrameReader, frame } from '../../src/etcd/grpc/index.ts';
+import { decode, METHODS, type MethodName, type RequestOf, type ResponseInitOf } from '../../src/etcd/proto/index.ts';
+import { type ConnectOptions, connectKv } from '../../src/etcd-client.ts';
 
 export class ScriptedCall<M extends MethodName> {
   readonly method: M;

@@ -1,11 +1,11 @@
 /** The recipes that run in the background, under faults and on virtual time. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
-import type { Run } from '../../src/api/index.js';
-import type { KvBackend } from '../../src/backend.js';
-import { Compacted, WatchStalled } from '../../src/errors.js';
-import { take } from '../iteration.js';
-import { pausable, skewedClock, track, virtualCluster } from '../virtual-cluster.js';
+import type { Run } from '../../src/api/index.ts';
+import type { KvBackend } from '../../src/backend.ts';
+import { Compacted, WatchStalled } from '../../src/errors.ts';
+import { take } from '../iteration.ts';
+import { pausable, skewedClock, track, virtualCluster } from '../virtual-cluster.ts';
 
 function recorder() {
   const errors: unknown[] = [];

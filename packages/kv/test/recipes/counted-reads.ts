@@ -1,6 +1,6 @@
 /** Measures the work that waiters cause, independently of the machine's speed. */
-import type { KvBackend } from '../../src/backend.js';
-import type { KvResponse } from '../../src/model.js';
+import type { KvBackend } from '../../src/backend.ts';
+import type { KvResponse } from '../../src/model.ts';
 
 /** A range read visits all keys of its range, whatever its limit and filters. */
 function keysVisitedBy(response: KvResponse): number {

@@ -1,13 +1,13 @@
 /** Long queues: their cost, and the order and exclusion of the waiters that share a listing. */
 import { describe, expect, test, vi } from 'vitest';
-import { textOf } from '../../src/api/bytes.js';
-import type { Kv, Lock, LockOptions } from '../../src/api/index.js';
-import { Compacted } from '../../src/errors.js';
-import type { KvRequest } from '../../src/model.js';
-import { isReadOnly } from '../../src/store/validation.js';
-import { track } from '../virtual-cluster.js';
-import { FULL, failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
-import { countReads } from './counted-reads.js';
+import { textOf } from '../../src/api/bytes.ts';
+import type { Kv, Lock, LockOptions } from '../../src/api/index.ts';
+import { Compacted } from '../../src/errors.ts';
+import type { KvRequest } from '../../src/model.ts';
+import { isReadOnly } from '../../src/store/validation.ts';
+import { track } from '../virtual-cluster.ts';
+import { FULL, failBefore, puts, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
+import { countReads } from './counted-reads.ts';
 
 /** The waiters of one instance that search the queue themselves. */
 const SEARCHERS = 16;

@@ -2,12 +2,12 @@
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { logOf, MetricSet } from '@dsys/core/service/internal';
 import { describe, expect, test, vi } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import { Compacted, KvError } from '../../src/errors.js';
-import { borrow } from '../backends.js';
-import { take } from '../iteration.js';
-import { skewedClock, track } from '../virtual-cluster.js';
-import { FULL, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import { Kv } from '../../src/api/index.ts';
+import { Compacted, KvError } from '../../src/errors.ts';
+import { borrow } from '../backends.ts';
+import { take } from '../iteration.ts';
+import { skewedClock, track } from '../virtual-cluster.ts';
+import { FULL, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 const any = () => true;
 const NO_LEASE = new KvError('lease-not-found', 'The lease does not exist.');

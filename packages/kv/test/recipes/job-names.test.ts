@@ -1,12 +1,12 @@
 /** Jobs whose names overlap the application's data. */
 import { NotApplied } from '@dsys/core/service';
 import { expect, test } from 'vitest';
-import { textOf } from '../../src/api/bytes.js';
-import type { EveryOptions } from '../../src/api/index.js';
-import type { KvRequest } from '../../src/model.js';
-import { cron } from '../../src/recipes/jobs/cron.js';
-import { isReadOnly } from '../../src/store/validation.js';
-import { failBefore, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import { textOf } from '../../src/api/bytes.ts';
+import type { EveryOptions } from '../../src/api/index.ts';
+import type { KvRequest } from '../../src/model.ts';
+import { cron } from '../../src/recipes/jobs/cron.ts';
+import { isReadOnly } from '../../src/store/validation.ts';
+import { failBefore, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 const CLAIM = '{"version":1,"startMs":-1000,"token":0}';
 const readsKey = (key: string) => (request: KvRequest) => request.type === 'range' && textOf(request.key) === key;

@@ -2,12 +2,12 @@
 import { ManualClock } from '@dsys/core/driver';
 import { NotApplied } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { describeError } from '../../src/recipes/background.js';
-import { cron } from '../../src/recipes/jobs/cron.js';
-import { StartLimiter } from '../../src/recipes/jobs/start-limiter.js';
-import { aborted } from '../suite/recipes.js';
-import { skewedClock } from '../virtual-cluster.js';
-import { failBefore, puts, virtualInstances } from '../virtual-instances.js';
+import { describeError } from '../../src/recipes/background.ts';
+import { cron } from '../../src/recipes/jobs/cron.ts';
+import { StartLimiter } from '../../src/recipes/jobs/start-limiter.ts';
+import { aborted } from '../suite/recipes.ts';
+import { skewedClock } from '../virtual-cluster.ts';
+import { failBefore, puts, virtualInstances } from '../virtual-instances.ts';
 
 const HOUR_MS = 3_600_000;
 const NAMES = Array.from({ length: 40 }, (_, i) => `job-${i}`);

@@ -1,10 +1,10 @@
 /** The life cycle of jobs on virtual time: deployments, downtime, retries, hung runs and shutdown. */
 import { describe, expect, test } from 'vitest';
-import type { EveryOptions, Run } from '../../src/api/index.js';
-import { cron } from '../../src/recipes/jobs/cron.js';
-import { aborted } from '../suite/recipes.js';
-import { track } from '../virtual-cluster.js';
-import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.js';
+import type { EveryOptions, Run } from '../../src/api/index.ts';
+import { cron } from '../../src/recipes/jobs/cron.ts';
+import { aborted } from '../suite/recipes.ts';
+import { track } from '../virtual-cluster.ts';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.ts';
 
 const HOUR_MS = 3_600_000;
 const RETRIED = { maxAttempts: 3, retryDelayMs: 100 };

@@ -3,13 +3,13 @@
 import { systemClock } from '@dsys/core/driver';
 import { describeWith, ETCD, ETCDCTL } from '@dsys/machine-kit';
 import { expect, onTestFinished, test } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import type { KvBackend } from '../../src/backend.js';
-import { connectKv } from '../../src/etcd-client.js';
-import { testKvCluster } from '../../src/testing/index.js';
-import { borrow } from '../backends.js';
-import { startEtcd } from '../etcd/processes.js';
-import { countReads } from './counted-reads.js';
+import { Kv } from '../../src/api/index.ts';
+import type { KvBackend } from '../../src/backend.ts';
+import { connectKv } from '../../src/etcd-client.ts';
+import { testKvCluster } from '../../src/testing/index.ts';
+import { borrow } from '../backends.ts';
+import { startEtcd } from '../etcd/processes.ts';
+import { countReads } from './counted-reads.ts';
 
 const WAITERS = 10_000;
 /** Long enough that no lease or call ends on a slow machine. */

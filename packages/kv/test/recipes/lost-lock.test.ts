@@ -1,9 +1,9 @@
 /** The outcome of `withLock` when its lease runs out, or its release fails. */
 import { expect, test } from 'vitest';
-import { Kv } from '../../src/api/index.js';
-import { borrow } from '../backends.js';
-import { skewedClock } from '../virtual-cluster.js';
-import { failBefore, UNKNOWN, virtualInstances } from '../virtual-instances.js';
+import { Kv } from '../../src/api/index.ts';
+import { borrow } from '../backends.ts';
+import { skewedClock } from '../virtual-cluster.ts';
+import { failBefore, UNKNOWN, virtualInstances } from '../virtual-instances.ts';
 
 const TTL = { ttlSeconds: 2 };
 const LOST = { name: 'OutcomeUnknown', code: 'lock-lost', cause: { name: 'LeaseEnded', code: 'not-renewed' } };

@@ -2,10 +2,10 @@
 
 import { OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import type { Kv } from '../../src/api/index.js';
-import { Compacted } from '../../src/errors.js';
-import { track } from '../virtual-cluster.js';
-import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import type { Kv } from '../../src/api/index.ts';
+import { Compacted } from '../../src/errors.ts';
+import { track } from '../virtual-cluster.ts';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 const any = () => true;
 const silentWatch = async () => {

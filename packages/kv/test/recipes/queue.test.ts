@@ -1,11 +1,11 @@
 /** The round trips of a lock, and the failures that its shortcuts must survive. */
 import { NotApplied } from '@dsys/core/service';
 import { describe, expect, test, vi } from 'vitest';
-import type { CallOptions, KvBackend } from '../../src/backend.js';
-import type { TxnResponse } from '../../src/model.js';
-import { isReadOnly } from '../../src/store/validation.js';
-import { track } from '../virtual-cluster.js';
-import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.js';
+import type { CallOptions, KvBackend } from '../../src/backend.ts';
+import type { TxnResponse } from '../../src/model.ts';
+import { isReadOnly } from '../../src/store/validation.ts';
+import { track } from '../virtual-cluster.ts';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, UNREACHABLE, virtualInstances } from '../virtual-instances.ts';
 
 type Grant = ReturnType<KvBackend['grantLease']>;
 

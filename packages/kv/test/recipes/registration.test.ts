@@ -1,9 +1,9 @@
 /** Registrations whose value changes during faults, on virtual time. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Compacted } from '../../src/errors.js';
-import { testKvCluster } from '../../src/testing/index.js';
-import { track, virtualCluster } from '../virtual-cluster.js';
-import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.js';
+import { Compacted } from '../../src/errors.ts';
+import { testKvCluster } from '../../src/testing/index.ts';
+import { track, virtualCluster } from '../virtual-cluster.ts';
+import { FULL, failAfter, failBefore, puts, UNKNOWN, virtualInstances } from '../virtual-instances.ts';
 
 const QUIET = { ttlSeconds: 2, onError() {} };
 

@@ -1,7 +1,7 @@
 /** A timeout tells a busy lock from an outage. */
 import { describe, expect, test } from 'vitest';
-import type { Kv, LockOptions } from '../../src/index.js';
-import { virtualCluster } from '../virtual-cluster.js';
+import type { Kv, LockOptions } from '../../src/index.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
 
 const timeout = (cause: string) => ({ name: 'NotApplied', code: 'timeout', message: expect.stringContaining(cause) });
 

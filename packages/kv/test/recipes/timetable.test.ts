@@ -1,7 +1,7 @@
 /** The ticks of cron expressions. In 2027, Berlin skips 02:00 to 03:00 on 28 March, and repeats it on 31 October. */
 import { Cron } from 'croner';
 import { expect, test, vi } from 'vitest';
-import { cronTimetable } from '../../src/recipes/jobs/cron.js';
+import { cronTimetable } from '../../src/recipes/jobs/cron.ts';
 
 test.each([
   ['a fixed time follows the offset', '0 3 * * *', 'Europe/Berlin', '03-27T02:00 03-28T01:00 03-29T01:00'],

@@ -3,9 +3,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { RangeView } from '../../src/recipes/live-view.js';
-import { nextWhere } from '../iteration.js';
-import { virtualInstances } from '../virtual-instances.js';
+import { RangeView } from '../../src/recipes/live-view.ts';
+import { nextWhere } from '../iteration.ts';
+import { virtualInstances } from '../virtual-instances.ts';
 
 test('leaving a loop ends neither the view nor its other loops', async () => {
   const { store, finish } = await virtualInstances();

@@ -1,13 +1,13 @@
 /** Drives the state machine directly, without Raft. */
 
-import type { KvRequest } from '../../src/model.js';
-import { type Command, decodeResults, encodeCommand } from '../../src/store/commands.js';
-import type { Outcome } from '../../src/store/execution.js';
-import { KvMachine } from '../../src/store/machine.js';
-import { ResponseBuilder } from '../../src/store/responses.js';
-import type { Sliced } from '../../src/store/slices.js';
-import { writeSnapshot } from '../../src/store/snapshot.js';
-import { Store } from '../../src/store/store.js';
+import type { KvRequest } from '../../src/model.ts';
+import { type Command, decodeResults, encodeCommand } from '../../src/store/commands.ts';
+import type { Outcome } from '../../src/store/execution.ts';
+import { KvMachine } from '../../src/store/machine.ts';
+import { ResponseBuilder } from '../../src/store/responses.ts';
+import type { Sliced } from '../../src/store/slices.ts';
+import { writeSnapshot } from '../../src/store/snapshot.ts';
+import { Store } from '../../src/store/store.ts';
 
 export const bytes = (text: string) => new TextEncoder().encode(text);
 export const text = (data: Uint8Array) => new TextDecoder().decode(data);

@@ -1,10 +1,10 @@
 /** The leases that writes with a TTL create, in the state machine. */
 import { expect, test } from 'vitest';
-import type { KvRequest } from '../../src/model.js';
-import { type Command, decodeResults, encodeCommand } from '../../src/store/commands.js';
-import { LEASE_BYTES } from '../../src/store/leases.js';
-import { withLease } from '../../src/with-lease.js';
-import { del, Machine, put, snapshotOf, txn } from './harness.js';
+import type { KvRequest } from '../../src/model.ts';
+import { type Command, decodeResults, encodeCommand } from '../../src/store/commands.ts';
+import { LEASE_BYTES } from '../../src/store/leases.ts';
+import { withLease } from '../../src/with-lease.ts';
+import { del, Machine, put, snapshotOf, txn } from './harness.ts';
 
 /** It has room for two emptied leases. */
 const QUOTA = 200 * LEASE_BYTES;

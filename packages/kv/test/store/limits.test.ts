@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { openKv } from '../../src/index.js';
-import { decodeCommand, encodeCommand } from '../../src/store/commands.js';
-import { virtualCluster } from '../virtual-cluster.js';
-import { Machine, put, txn } from './harness.js';
+import { openKv } from '../../src/index.ts';
+import { decodeCommand, encodeCommand } from '../../src/store/commands.ts';
+import { virtualCluster } from '../virtual-cluster.ts';
+import { Machine, put, txn } from './harness.ts';
 
 const puts = (count: number) => txn(...Array.from({ length: count }, (_, i) => put(`key${i}`)));
 const TOO_MANY = { code: 'too-many-operations' };

@@ -1,11 +1,11 @@
 /** Compares the store with a model that keeps a full copy of every revision. */
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import type { RangeResponse } from '../../src/model.js';
-import { LEASE_BYTES } from '../../src/store/leases.js';
-import { hashOf, writeSnapshot } from '../../src/store/snapshot.js';
-import { VERSION_OVERHEAD_BYTES } from '../../src/store/versions.js';
-import { del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.js';
+import type { RangeResponse } from '../../src/model.ts';
+import { LEASE_BYTES } from '../../src/store/leases.ts';
+import { hashOf, writeSnapshot } from '../../src/store/snapshot.ts';
+import { VERSION_OVERHEAD_BYTES } from '../../src/store/versions.ts';
+import { del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.ts';
 
 const LEASES = [1n, -5n];
 

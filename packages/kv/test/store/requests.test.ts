@@ -1,12 +1,12 @@
 /** One case for each rule and boundary of a request or command. */
 import { describe, expect, test } from 'vitest';
-import { decodeCommand, decodeResults, encodeCommand } from '../../src/store/commands.js';
-import { execute } from '../../src/store/execution.js';
-import { KvMachine } from '../../src/store/machine.js';
-import { arrange, lookUp, select } from '../../src/store/range.js';
-import { oldestRevisionOf, ResponseBuilder } from '../../src/store/responses.js';
-import { isReadOnly, validate } from '../../src/store/validation.js';
-import { bytes, del, finish, Machine, put, range, text, txn } from './harness.js';
+import { decodeCommand, decodeResults, encodeCommand } from '../../src/store/commands.ts';
+import { execute } from '../../src/store/execution.ts';
+import { KvMachine } from '../../src/store/machine.ts';
+import { arrange, lookUp, select } from '../../src/store/range.ts';
+import { oldestRevisionOf, ResponseBuilder } from '../../src/store/responses.ts';
+import { isReadOnly, validate } from '../../src/store/validation.ts';
+import { bytes, del, finish, Machine, put, range, text, txn } from './harness.ts';
 
 const QUOTA = 2 ** 40;
 const grant = (id: bigint, quotaBytes = QUOTA) => ({ type: 'grant', id, ttlSeconds: 1, quotaBytes }) as const;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { decodeCommand, decodeResults, encodeCommand } from '../../src/store/commands.js';
-import { ResponseBuilder } from '../../src/store/responses.js';
-import { hashOf, writeSnapshot } from '../../src/store/snapshot.js';
-import { validate } from '../../src/store/validation.js';
-import { bytes, del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.js';
+import { decodeCommand, decodeResults, encodeCommand } from '../../src/store/commands.ts';
+import { ResponseBuilder } from '../../src/store/responses.ts';
+import { hashOf, writeSnapshot } from '../../src/store/snapshot.ts';
+import { validate } from '../../src/store/validation.ts';
+import { bytes, del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.ts';
 
 const QUOTA = 2 ** 40;
 const keysOf = ({ entries }) => entries.map(({ key }) => text(key));

@@ -1,10 +1,10 @@
 /** The index, memory reclamation and the checks of the snapshot reader. */
 import { describe, expect, test } from 'vitest';
-import { select } from '../../src/store/range.js';
-import { readSnapshot } from '../../src/store/restore.js';
-import { hashOf, KIND, MAX_FRAME_BYTES, writeSnapshot } from '../../src/store/snapshot.js';
-import { Store } from '../../src/store/store.js';
-import { bytes, del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.js';
+import { select } from '../../src/store/range.ts';
+import { readSnapshot } from '../../src/store/restore.ts';
+import { hashOf, KIND, MAX_FRAME_BYTES, writeSnapshot } from '../../src/store/snapshot.ts';
+import { Store } from '../../src/store/store.ts';
+import { bytes, del, finish, Machine, put, range, snapshotOf, text, txn } from './harness.ts';
 
 function machineWith(keys: Iterable<string>) {
   const machine = new Machine();

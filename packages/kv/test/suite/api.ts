@@ -1,9 +1,9 @@
 /** The part of the shared suite for reads, writes, transactions, watches and leases. */
 import { describe, expect, test } from 'vitest';
-import type { Entry } from '../../src/api/index.js';
-import { Compacted } from '../../src/errors.js';
-import { take } from '../iteration.js';
-import type { Fixture } from './suite.js';
+import type { Entry } from '../../src/api/index.ts';
+import { Compacted } from '../../src/errors.ts';
+import { take } from '../iteration.ts';
+import type { Fixture } from './suite.ts';
 
 export function apiTests(f: Fixture): void {
   const { k } = f;

@@ -1,10 +1,10 @@
 /** The part of the shared suite for updates, expiry, semaphores, mirrors, namespaces and run records. */
 import { describe, expect, test } from 'vitest';
-import type { Permit, Run } from '../../src/api/index.js';
-import { cron } from '../../src/recipes/jobs/cron.js';
-import { nextWhere, take } from '../iteration.js';
-import { aborted, LONG } from './recipes.js';
-import type { Fixture } from './suite.js';
+import type { Permit, Run } from '../../src/api/index.ts';
+import { cron } from '../../src/recipes/jobs/cron.ts';
+import { nextWhere, take } from '../iteration.ts';
+import { aborted, LONG } from './recipes.ts';
+import type { Fixture } from './suite.ts';
 
 const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 

@@ -1,8 +1,8 @@
 /** The part of the shared suite for locks, elections, periodic jobs and service discovery. */
 import { describe, expect, test } from 'vitest';
-import type { Instance, Lock, Run } from '../../src/api/index.js';
-import { nextWhere, take } from '../iteration.js';
-import type { Fixture } from './suite.js';
+import type { Instance, Lock, Run } from '../../src/api/index.ts';
+import { nextWhere, take } from '../iteration.ts';
+import type { Fixture } from './suite.ts';
 
 /** Long enough that no lease expires, however slow the machine is. */
 export const LONG = { ttlSeconds: 600 };

@@ -1,9 +1,9 @@
 /** The part of the shared suite for the calls that are refused, because they would lose or mix up data. */
 import { describe, expect, test } from 'vitest';
-import type { LockOptions } from '../../src/api/index.js';
-import { cron } from '../../src/recipes/jobs/cron.js';
-import { LONG } from './recipes.js';
-import type { Fixture } from './suite.js';
+import type { LockOptions } from '../../src/api/index.ts';
+import { cron } from '../../src/recipes/jobs/cron.ts';
+import { LONG } from './recipes.ts';
+import type { Fixture } from './suite.ts';
 
 const HOUR_MS = 3_600_000;
 const idle = () => {};

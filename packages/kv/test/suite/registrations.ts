@@ -1,10 +1,10 @@
 /** The part of the shared suite for the value and the lifetime of a registration. */
 import { describe, expect, test } from 'vitest';
-import { Kv, type Registration } from '../../src/api/index.js';
-import { borrow } from '../backends.js';
-import { nextWhere } from '../iteration.js';
-import { LONG } from './recipes.js';
-import type { Fixture } from './suite.js';
+import { Kv, type Registration } from '../../src/api/index.ts';
+import { borrow } from '../backends.ts';
+import { nextWhere } from '../iteration.ts';
+import { LONG } from './recipes.ts';
+import type { Fixture } from './suite.ts';
 
 type Change = (registration: Registration) => Promise<Registration | unknown>;
 

@@ -1,10 +1,10 @@
 /** The suite of the embedded store, through the client against the servers of a three-member cluster. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { connectKv } from '../../src/etcd-client.js';
-import { type EtcdServer, serveEtcd } from '../../src/etcd-server.js';
-import { testKvCluster } from '../../src/testing/index.js';
-import { connectTo, until } from '../etcd/scripted-etcd.js';
-import { kvSuite } from './suite.js';
+import { connectKv } from '../../src/etcd-client.ts';
+import { type EtcdServer, serveEtcd } from '../../src/etcd-server.ts';
+import { testKvCluster } from '../../src/testing/index.ts';
+import { connectTo, until } from '../etcd/scripted-etcd.ts';
+import { kvSuite } from './suite.ts';
 
 describe('through the client, against our server', () => {
   const ids = ['n1', 'n2', 'n3'];

@@ -3,13 +3,13 @@
  * use only keys under a prefix, but they compact the store, so do not run two suites on one store at the same time.
  */
 import { afterEach, beforeEach, describe } from 'vitest';
-import type { Kv } from '../../src/api/index.js';
-import { apiTests } from './api.js';
-import { primitiveTests } from './primitives.js';
-import { expiryTests, recipeTests } from './recipes.js';
-import { refusalTests } from './refusals.js';
-import { registrationTests } from './registrations.js';
-import { viewTests } from './views.js';
+import type { Kv } from '../../src/api/index.ts';
+import { apiTests } from './api.ts';
+import { primitiveTests } from './primitives.ts';
+import { expiryTests, recipeTests } from './recipes.ts';
+import { refusalTests } from './refusals.ts';
+import { registrationTests } from './registrations.ts';
+import { viewTests } from './views.ts';
 
 export interface SuiteOptions {
   /** Opens a new `Kv` on the store. The suite closes it after each test, which must leave the store running. */

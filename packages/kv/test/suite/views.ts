@@ -1,8 +1,8 @@
 /** The part of the shared suite for the contents of live views. */
 import { describe, expect, test } from 'vitest';
-import { nextWhere } from '../iteration.js';
-import { LONG } from './recipes.js';
-import type { Fixture } from './suite.js';
+import { nextWhere } from '../iteration.ts';
+import { LONG } from './recipes.ts';
+import type { Fixture } from './suite.ts';
 
 export function viewTests(f: Fixture): void {
   const { k } = f;

@@ -6,11 +6,11 @@
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { onTombstoneVote } from './apply-changes.js';
-import { MEMBERS_KEY } from './message.js';
-import { type CasState, type Cell, cellIn, mayVote, type Slot, sendTo, type Turn } from './state.js';
-import { type CasVote, isBelow, isNextBallot, nextBallot } from './vote.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { onTombstoneVote } from './apply-changes.ts';
+import { MEMBERS_KEY } from './message.ts';
+import { type CasState, type Cell, cellIn, mayVote, type Slot, sendTo, type Turn } from './state.ts';
+import { type CasVote, isBelow, isNextBallot, nextBallot } from './vote.ts';
 
 /** The durable cell of a key that has no records. */
 export const UNWRITTEN: Cell = { promised: null, vote: null };

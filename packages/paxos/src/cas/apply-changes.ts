@@ -2,14 +2,14 @@
  * Applies a key's pending changes to its latest value. Each change is applied at most once, even if its ballot is
  * retried.
  */
-import type { Ballot } from '../ballot.js';
-import { changed } from './change.js';
-import { decodeMembers } from './codec/members.js';
-import { MEMBERS_KEY } from './message.js';
-import { answerRequest } from './requests.js';
-import { type CasState, type CasTry, hasChanged, type Pending, type Turn, type Work, withOne } from './state.js';
-import type { CasAnswer } from './types.js';
-import { type CasVote, descendsFrom, isBelow, MAX_RUNS } from './vote.js';
+import type { Ballot } from '../ballot.ts';
+import { changed } from './change.ts';
+import { decodeMembers } from './codec/members.ts';
+import { MEMBERS_KEY } from './message.ts';
+import { answerRequest } from './requests.ts';
+import { type CasState, type CasTry, hasChanged, type Pending, type Turn, type Work, withOne } from './state.ts';
+import type { CasAnswer } from './types.ts';
+import { type CasVote, descendsFrom, isBelow, MAX_RUNS } from './vote.ts';
 
 /** The latest accepted value, and the ballot in which the proposer builds on it. */
 export interface Base {

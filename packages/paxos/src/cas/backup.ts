@@ -8,14 +8,14 @@
 import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { compareBallots } from '../ballot.js';
-import { decodeRecords, encodeRecords } from './codec/records.js';
-import { identityOf } from './group.js';
-import { type CasMember, isMajority } from './members.js';
-import { MEMBERS_KEY } from './message.js';
-import type { CasRecord } from './record.js';
-import type { CasState } from './state.js';
-import type { CasVote } from './vote.js';
+import { compareBallots } from '../ballot.ts';
+import { decodeRecords, encodeRecords } from './codec/records.ts';
+import { identityOf } from './group.ts';
+import { type CasMember, isMajority } from './members.ts';
+import { MEMBERS_KEY } from './message.ts';
+import type { CasRecord } from './record.ts';
+import type { CasState } from './state.ts';
+import type { CasVote } from './vote.ts';
 
 /** The contents of a CASPaxos backup. */
 export interface RegisterBackup {

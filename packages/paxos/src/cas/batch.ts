@@ -1,8 +1,8 @@
 /** Collects a step's output, so that all keys share messages. */
 import type { NodeId } from '@dsys/transport';
-import { MAX_PARTS } from './codec/limits.js';
-import { bytesOf, type CasMessage, type CasPart } from './message.js';
-import type { CasState, Outputs, Turn } from './state.js';
+import { MAX_PARTS } from './codec/limits.ts';
+import { bytesOf, type CasMessage, type CasPart } from './message.ts';
+import type { CasState, Outputs, Turn } from './state.ts';
 
 export const newTurn = (now: number): Turn => ({
   now,

@@ -8,10 +8,10 @@
  * time, a few in each flush of votes, so that a compaction usually takes one write and has nothing left to rewrite.
  */
 import type { Position } from '@dsys/wal';
-import { UNWRITTEN } from './acceptor.js';
-import type { CasWrite } from './durability.js';
-import { Batch, identityRecords, write } from './durability.js';
-import type { CasState, Turn } from './state.js';
+import { UNWRITTEN } from './acceptor.ts';
+import type { CasWrite } from './durability.ts';
+import { Batch, identityRecords, write } from './durability.ts';
+import type { CasState, Turn } from './state.ts';
 
 /** The fields of a node's state for compaction. */
 export interface CompactionFields {

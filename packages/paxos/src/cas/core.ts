@@ -22,14 +22,14 @@
 import { unreachable } from '@dsys/codec';
 import type { Command, CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { onAccept, onPrepare } from './acceptor.js';
-import { newTurn, sendParts } from './batch.js';
-import { maybeCompact } from './compaction.js';
-import { onRemoveKey } from './delete.js';
-import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
-import { fingerprintState } from './fingerprint.js';
-import { keyAdmission } from './key-limits.js';
-import { broadcastAdopted, migrateKeys, onKeyMigrated } from './key-migration.js';
+import { onAccept, onPrepare } from './acceptor.ts';
+import { newTurn, sendParts } from './batch.ts';
+import { maybeCompact } from './compaction.ts';
+import { onRemoveKey } from './delete.ts';
+import { onPersisted, onWriteRefused, persistChanges } from './durability.ts';
+import { fingerprintState } from './fingerprint.ts';
+import { keyAdmission } from './key-limits.ts';
+import { broadcastAdopted, migrateKeys, onKeyMigrated } from './key-migration.ts';
 import {
   adopt,
   changeMembers,
@@ -39,15 +39,15 @@ import {
   onMembersDecided,
   onMembersDue,
   onMembersVote,
-} from './membership-change.js';
-import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.js';
-import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.js';
-import { type CasRequest, decodeRequest } from './request.js';
-import { enqueue } from './requests.js';
-import { type CasState, sendTo, type Turn, type Work } from './state.js';
-import { sweep } from './tombstone-gc.js';
-import type { CasAnswer, CasTypes } from './types.js';
-import { applyWriteVersion, recordPeerVersion } from './versions.js';
+} from './membership-change.ts';
+import { type CasMessage, type CasPart, MEMBERS_KEY } from './message.ts';
+import { begin, onAccepted, onPromise, onRefused, onWorkDue } from './proposer.ts';
+import { type CasRequest, decodeRequest } from './request.ts';
+import { enqueue } from './requests.ts';
+import { type CasState, sendTo, type Turn, type Work } from './state.ts';
+import { sweep } from './tombstone-gc.ts';
+import type { CasAnswer, CasTypes } from './types.ts';
+import { applyWriteVersion, recordPeerVersion } from './versions.ts';
 
 /**
  * The deterministic state machine of a CASPaxos node. It does no I/O. Created by `recover` on the protocol that

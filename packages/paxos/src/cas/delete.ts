@@ -15,12 +15,12 @@
 
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { isImpliedByVote } from './acceptor.js';
-import { onTombstoneChosen } from './apply-changes.js';
-import { voteRecordBytes } from './record.js';
-import { broadcast, type CasState, type Slot, type Turn } from './state.js';
-import type { CasVote } from './vote.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { isImpliedByVote } from './acceptor.ts';
+import { onTombstoneChosen } from './apply-changes.ts';
+import { voteRecordBytes } from './record.ts';
+import { broadcast, type CasState, type Slot, type Turn } from './state.ts';
+import type { CasVote } from './vote.ts';
 
 /** The fields of a node's state for removing deleted keys. */
 export interface DeletionFields {

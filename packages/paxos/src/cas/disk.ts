@@ -2,7 +2,7 @@
 import type { Identity } from '@dsys/core';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { replay } from './replay.js';
+import { replay } from './replay.ts';
 
 /** The state that a CASPaxos node would recover from its storage. */
 export interface RegisterDiskState {

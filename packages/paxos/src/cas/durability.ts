@@ -1,12 +1,12 @@
 /** Tracks durable and in-flight writes. */
 import type { Position } from '@dsys/wal';
-import type { Ballot } from '../ballot.js';
-import { answerDurable, isImpliedByVote, noteDeleted, UNWRITTEN } from './acceptor.js';
-import type { CasWritten } from './compaction.js';
-import { identityOf } from './group.js';
-import { bytesOfVotes, type CasRecord, voteRecordBytes } from './record.js';
-import type { CasState, Cell, Turn } from './state.js';
-import { ballotBytes } from './vote.js';
+import type { Ballot } from '../ballot.ts';
+import { answerDurable, isImpliedByVote, noteDeleted, UNWRITTEN } from './acceptor.ts';
+import type { CasWritten } from './compaction.ts';
+import { identityOf } from './group.ts';
+import { bytesOfVotes, type CasRecord, voteRecordBytes } from './record.ts';
+import type { CasState, Cell, Turn } from './state.ts';
+import { ballotBytes } from './vote.ts';
 
 /** The fields of a node's state for its disk. */
 export interface StorageFields {

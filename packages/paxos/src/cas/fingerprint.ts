@@ -17,12 +17,12 @@ import {
   unordered,
 } from '@dsys/core/fingerprint';
 import type { StoredRecord } from '@dsys/wal';
-import { ballot } from '../fingerprint.js';
-import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
-import type { CasWrite } from './durability.js';
-import type { CasMessage } from './message.js';
-import { type CasReplayedState, replay } from './replay.js';
-import { type CasAttempt, type CasState, type CasTry, hasChanged, type Slot, type Work } from './state.js';
+import { ballot } from '../fingerprint.ts';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.ts';
+import type { CasWrite } from './durability.ts';
+import type { CasMessage } from './message.ts';
+import { type CasReplayedState, replay } from './replay.ts';
+import { type CasAttempt, type CasState, type CasTry, hasChanged, type Slot, type Work } from './state.ts';
 
 /** In simulations, a node's address is its ID. */
 const voters = unordered(labeled({ id: node, address: node }));

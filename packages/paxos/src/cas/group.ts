@@ -2,9 +2,9 @@
 import { maskArgument, type OptionNames, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { checkInstance } from '../instance.js';
-import { type ChangeFunction, type Changes, withBuiltIn } from './change.js';
-import { type CasMembers, checkVoters, NO_MEMBERS } from './members.js';
+import { checkInstance } from '../instance.ts';
+import { type ChangeFunction, type Changes, withBuiltIn } from './change.ts';
+import { type CasMembers, checkVoters, NO_MEMBERS } from './members.ts';
 
 /** Configuration of a CASPaxos cluster. */
 export interface CasGroup {

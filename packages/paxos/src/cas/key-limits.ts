@@ -2,8 +2,8 @@
  * Limits on the number of keys. Tombstones have their own limit, because they cannot be collected while a member is down
  * and must not take the place of live keys.
  */
-import { type CasRequest, isRemovalOrRead } from './request.js';
-import type { CasState } from './state.js';
+import { type CasRequest, isRemovalOrRead } from './request.ts';
+import type { CasState } from './state.ts';
 
 const liveKeys = ({ slots, tombstones }: Readonly<CasState>): number => slots.size - tombstones.size;
 

@@ -8,11 +8,11 @@
  * later override it.
  */
 import { below } from '@dsys/core';
-import type { Ballot } from '../ballot.js';
-import { type CasPart, MEMBERS_KEY } from './message.js';
-import { begin } from './proposer.js';
-import { dropOwn, enqueue } from './requests.js';
-import { broadcast, type CasState, type Cell, type Turn } from './state.js';
+import type { Ballot } from '../ballot.ts';
+import { type CasPart, MEMBERS_KEY } from './message.ts';
+import { begin } from './proposer.ts';
+import { dropOwn, enqueue } from './requests.ts';
+import { broadcast, type CasState, type Cell, type Turn } from './state.ts';
 
 /** Number of ballot timeouts after which other nodes take over unfinished work. */
 export const TAKEOVER_TIMEOUTS = 4;

@@ -12,8 +12,8 @@
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import { checkNestedNames, MEMBER_NAMES } from '../option-checks.js';
+import type { Ballot } from '../ballot.ts';
+import { checkNestedNames, MEMBER_NAMES } from '../option-checks.ts';
 
 /** A CASPaxos voter. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface CasMember {

@@ -5,9 +5,9 @@
  *
  * A vote also promises the proposer's next ballot, so repeated changes by the same proposer skip `prepare`.
  */
-import type { Ballot } from '../ballot.js';
-import type { CasMembers } from './members.js';
-import { ballotBytes, type CasVote, voteBytes } from './vote.js';
+import type { Ballot } from '../ballot.ts';
+import type { CasMembers } from './members.ts';
+import { ballotBytes, type CasVote, voteBytes } from './vote.ts';
 
 /** The part of a message that concerns one key. */
 export type CasPart = { readonly key: string } & (

@@ -10,15 +10,15 @@
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { MAX_ROUND } from '../codec/limits.js';
-import { changesOn } from './apply-changes.js';
-import { decodeMembers } from './codec/members.js';
-import { onLateRefusal, onLateVote, trackTombstone } from './delete.js';
-import { hasQuorum } from './members.js';
-import { type CasPart, MEMBERS_KEY } from './message.js';
-import { isRemovalOrRead } from './request.js';
-import { answerRequest } from './requests.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { MAX_ROUND } from '../codec/limits.ts';
+import { changesOn } from './apply-changes.ts';
+import { decodeMembers } from './codec/members.ts';
+import { onLateRefusal, onLateVote, trackTombstone } from './delete.ts';
+import { hasQuorum } from './members.ts';
+import { type CasPart, MEMBERS_KEY } from './message.ts';
+import { isRemovalOrRead } from './request.ts';
+import { answerRequest } from './requests.ts';
 import {
   broadcast,
   type CasAttempt,
@@ -29,10 +29,10 @@ import {
   type Turn,
   type Work,
   withOne,
-} from './state.js';
-import { pauseMs, phase2TimeoutMs, phaseTimeoutMs, recordLateResponse, recordPhase, yieldMs } from './timeouts.js';
-import type { CasAnswer } from './types.js';
-import { type CasVote, nextBallot, voteOn } from './vote.js';
+} from './state.ts';
+import { pauseMs, phase2TimeoutMs, phaseTimeoutMs, recordLateResponse, recordPhase, yieldMs } from './timeouts.ts';
+import type { CasAnswer } from './types.ts';
+import { type CasVote, nextBallot, voteOn } from './vote.ts';
 
 const NONE: readonly never[] = [];
 

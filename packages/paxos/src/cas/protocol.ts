@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import { incrementalRecovery, type Protocol } from '@dsys/core';
-import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
-import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from './group.js';
-import { recovering } from './recover.js';
-import type { CasTypes } from './types.js';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.ts';
+import { fingerprintMessage, fingerprintRecords } from './fingerprint.ts';
+import { CAS_GROUP_NAMES, type CasGroup, checkGroup } from './group.ts';
+import { recovering } from './recover.ts';
+import type { CasTypes } from './types.ts';
 
 /**
  * Returns CASPaxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. Create its commands

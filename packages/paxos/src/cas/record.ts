@@ -1,8 +1,8 @@
 /** Log records of a CASPaxos node. Recovery replays them in order. */
 import type { Identity } from '@dsys/core';
-import type { Ballot } from '../ballot.js';
-import type { CasMembers } from './members.js';
-import { type CasVote, voteBytes } from './vote.js';
+import type { Ballot } from '../ballot.ts';
+import type { CasMembers } from './members.ts';
+import { type CasVote, voteBytes } from './vote.ts';
 
 /**
  * A log record of a CASPaxos node. `version` is the format version, which is the same for all records of a write and

@@ -2,22 +2,22 @@
 
 import { isSameIdentity, type Recovering, type Recovery, seededRandom, split, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { QuorumConfigMismatch } from '../errors.js';
-import { noteDeleted } from './acceptor.js';
-import { newTurn } from './batch.js';
-import type { CasCodec } from './codec/versioned-codec.js';
-import { CasPaxosCore, settle } from './core.js';
-import { type CheckedGroup, identityOf } from './group.js';
-import { keysToMigrate } from './key-migration.js';
-import { NO_MEMBERS, nodesOf, voterIn } from './members.js';
-import { updateTransportPeers } from './membership-change.js';
-import { MEMBERS_KEY } from './message.js';
-import { type CasOptions, withDefaults } from './options.js';
-import { voteRecordBytes } from './record.js';
-import { replaying } from './replay.js';
-import type { CasState } from './state.js';
-import type { CasTypes } from './types.js';
-import { applyWriteVersion } from './versions.js';
+import { QuorumConfigMismatch } from '../errors.ts';
+import { noteDeleted } from './acceptor.ts';
+import { newTurn } from './batch.ts';
+import type { CasCodec } from './codec/versioned-codec.ts';
+import { CasPaxosCore, settle } from './core.ts';
+import { type CheckedGroup, identityOf } from './group.ts';
+import { keysToMigrate } from './key-migration.ts';
+import { NO_MEMBERS, nodesOf, voterIn } from './members.ts';
+import { updateTransportPeers } from './membership-change.ts';
+import { MEMBERS_KEY } from './message.ts';
+import { type CasOptions, withDefaults } from './options.ts';
+import { voteRecordBytes } from './record.ts';
+import { replaying } from './replay.ts';
+import type { CasState } from './state.ts';
+import type { CasTypes } from './types.ts';
+import { applyWriteVersion } from './versions.ts';
 
 /** Recovers a node from its records incrementally. */
 export function* recovering(

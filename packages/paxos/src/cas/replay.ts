@@ -2,15 +2,15 @@ import { unreachable } from '@dsys/codec';
 import { type Identity, runToCompletion } from '@dsys/core';
 import { readLog } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { NewerDisk } from '../errors.js';
-import { UNWRITTEN } from './acceptor.js';
-import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.js';
-import type { CasWritten } from './compaction.js';
-import { type CasMembers, keepsState, NO_MEMBERS } from './members.js';
-import { bytesOfVotes, type CasRecord } from './record.js';
-import type { Cell } from './state.js';
-import { nextBallot } from './vote.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { NewerDisk } from '../errors.ts';
+import { UNWRITTEN } from './acceptor.ts';
+import { CAS_CODEC, type CasCodec } from './codec/versioned-codec.ts';
+import type { CasWritten } from './compaction.ts';
+import { type CasMembers, keepsState, NO_MEMBERS } from './members.ts';
+import { bytesOfVotes, type CasRecord } from './record.ts';
+import type { Cell } from './state.ts';
+import { nextBallot } from './vote.ts';
 
 /** The state reconstructed from a node's records. */
 export interface CasReplayedState {

@@ -11,7 +11,7 @@ import {
   wrongType,
 } from '@dsys/codec';
 import { ownedBytes } from '@dsys/codec/schema';
-import { MAX_ARGUMENT_BYTES, MAX_KEY_BYTES, MAX_NAME_BYTES } from './codec/limits.js';
+import { MAX_ARGUMENT_BYTES, MAX_KEY_BYTES, MAX_NAME_BYTES } from './codec/limits.ts';
 
 /** A request to read or change a register. */
 export interface CasRequest {

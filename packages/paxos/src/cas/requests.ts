@@ -1,8 +1,8 @@
 /** Per-key queues of pending requests. */
 import type { Ref } from '@dsys/core';
-import type { CasRequest } from './request.js';
-import type { CasState, Pending, Turn, Work } from './state.js';
-import type { CasAnswer } from './types.js';
+import type { CasRequest } from './request.ts';
+import type { CasState, Pending, Turn, Work } from './state.ts';
+import type { CasAnswer } from './types.ts';
 
 /** The fields of a node's state for admission control. */
 export interface RequestFields {

@@ -1,21 +1,21 @@
 import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import type { CasWritten, CompactionFields } from './compaction.js';
-import type { DeletionFields } from './delete.js';
-import type { StorageFields } from './durability.js';
-import type { CheckedGroup } from './group.js';
-import type { CasMembers } from './members.js';
-import type { MembershipFields } from './membership-change.js';
-import type { CasPart } from './message.js';
-import type { CasSettings } from './options.js';
-import type { CasRecord } from './record.js';
-import type { CasRequest } from './request.js';
-import type { RequestFields } from './requests.js';
-import type { TimeoutFields } from './timeouts.js';
-import type { CasAnswer, CasTypes } from './types.js';
-import type { VersionFields } from './versions.js';
-import { type CasVote, isSameValue } from './vote.js';
+import type { Ballot } from '../ballot.ts';
+import type { CasWritten, CompactionFields } from './compaction.ts';
+import type { DeletionFields } from './delete.ts';
+import type { StorageFields } from './durability.ts';
+import type { CheckedGroup } from './group.ts';
+import type { CasMembers } from './members.ts';
+import type { MembershipFields } from './membership-change.ts';
+import type { CasPart } from './message.ts';
+import type { CasSettings } from './options.ts';
+import type { CasRecord } from './record.ts';
+import type { CasRequest } from './request.ts';
+import type { RequestFields } from './requests.ts';
+import type { TimeoutFields } from './timeouts.ts';
+import type { CasAnswer, CasTypes } from './types.ts';
+import type { VersionFields } from './versions.ts';
+import { type CasVote, isSameValue } from './vote.ts';
 
 /**
  * The state of the acceptor and the proposer (CASPaxos §2.2) as plain data, with one register per key (§3).

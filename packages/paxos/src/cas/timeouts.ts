@@ -6,9 +6,9 @@
  * `docs/decisions/0079-slow-disks-and-contention.md` has the reasons.
  */
 import { below, nextBackoffMs } from '@dsys/core';
-import { compareBallots } from '../ballot.js';
-import { isImpliedByVote } from './acceptor.js';
-import type { CasAttempt, CasState, Cell, Turn, Work } from './state.js';
+import { compareBallots } from '../ballot.ts';
+import { isImpliedByVote } from './acceptor.ts';
+import type { CasAttempt, CasState, Cell, Turn, Work } from './state.ts';
 
 /**
  * After this time without a slow phase, one fast phase replaces the estimates. Time alone does not, or on slow disks every

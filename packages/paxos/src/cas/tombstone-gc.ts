@@ -2,10 +2,10 @@
  * Retries the collection of tombstones that remain because an acceptor was down or their proposer failed. See
  * `delete.ts`.
  */
-import { collect } from './delete.js';
-import { begin } from './proposer.js';
-import { enqueue } from './requests.js';
-import { broadcast, type CasState, cellOf, type Turn } from './state.js';
+import { collect } from './delete.ts';
+import { begin } from './proposer.ts';
+import { enqueue } from './requests.ts';
+import { broadcast, type CasState, cellOf, type Turn } from './state.ts';
 
 /** Per-sweep limits on this node's retried tombstones and on tombstones taken over from other proposers. */
 const MAX_RETRIED_KEYS = 1_000;

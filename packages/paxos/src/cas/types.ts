@@ -1,9 +1,9 @@
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { CasMembers, CasTarget } from './members.js';
-import type { CasMessage } from './message.js';
-import type { CasCoreOptions } from './options.js';
-import type { CasRecord } from './record.js';
+import type { CasMembers, CasTarget } from './members.ts';
+import type { CasMessage } from './message.ts';
+import type { CasCoreOptions } from './options.ts';
+import type { CasRecord } from './record.ts';
 
 /** Results of a CASPaxos request, in addition to `unknown`, which every protocol can return. */
 export type CasAnswer =

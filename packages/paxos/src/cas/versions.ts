@@ -8,8 +8,8 @@
 
 import { commonVersion, FIRST_VERSION, stampOutputs } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
-import type { CasMessage, CasPart } from './message.js';
-import type { CasState, Outputs } from './state.js';
+import type { CasMessage, CasPart } from './message.ts';
+import type { CasState, Outputs } from './state.ts';
 
 /** The fields of a node's state for format versions. */
 export interface VersionFields {

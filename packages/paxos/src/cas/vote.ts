@@ -12,7 +12,7 @@
  * removes its older runs when it adds a new one. The history therefore never loses a run while at most nine proposers
  * compete. This extends the paper, in which the client gets an error with an unknown outcome.
  */
-import { type Ballot, compareBallots } from '../ballot.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
 
 /** Consecutive ballots of one proposer, from round `since` to `ballot`. */
 export interface Run {

@@ -9,9 +9,9 @@
  * A voter that is being added cannot vote yet. It counts once it has stored the current configuration.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import { type CasMember, type CasMembers, voterIn } from './members.js';
-import type { CasState } from './state.js';
+import type { Ballot } from '../ballot.ts';
+import { type CasMember, type CasMembers, voterIn } from './members.ts';
+import type { CasState } from './state.ts';
 
 /**
  * The progress of a probe. Immutable.

@@ -5,8 +5,8 @@
 import { type ByteReader, type Read, readString, readVarint, type Write, writeString, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { type Ballot, isFast, isRecovery } from '../ballot.js';
-import { MAX_ROUND } from './limits.js';
+import { type Ballot, isFast, isRecovery } from '../ballot.ts';
+import { MAX_ROUND } from './limits.ts';
 
 export const writeBallot: Write<Ballot> = (writer, { round, incarnation, boot, id }) => {
   writeVarint(writer, round);

@@ -5,9 +5,9 @@
  */
 import { type DriverStatus, type HealthWarning, stalePeersWarning, type TraceStep } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { hasQuorum } from '../cas/members.js';
-import type { CasState } from '../cas/state.js';
-import type { CasTypes } from '../cas/types.js';
+import { hasQuorum } from '../cas/members.ts';
+import type { CasState } from '../cas/state.ts';
+import type { CasTypes } from '../cas/types.ts';
 
 /** Time for which a timeout is reported. An idle node cannot see that its cause has ended. */
 const REPORTED_MS = 30_000;

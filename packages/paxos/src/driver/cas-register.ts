@@ -10,14 +10,14 @@ import {
   ProtocolNode,
   unmaskTarget,
 } from '@dsys/core/driver';
-import { backUp } from '../cas/backup.js';
-import { pairOf } from '../cas/change.js';
-import type { CasPaxosCore } from '../cas/core.js';
-import { checkGroup } from '../cas/group.js';
-import type { CasTarget } from '../cas/members.js';
-import { encodeRequest } from '../cas/request.js';
-import type { CasAnswer, CasEvent, CasTypes } from '../cas/types.js';
-import { QuorumContact } from './cas-contact.js';
+import { backUp } from '../cas/backup.ts';
+import { pairOf } from '../cas/change.ts';
+import type { CasPaxosCore } from '../cas/core.ts';
+import { checkGroup } from '../cas/group.ts';
+import type { CasTarget } from '../cas/members.ts';
+import { encodeRequest } from '../cas/request.ts';
+import type { CasAnswer, CasEvent, CasTypes } from '../cas/types.ts';
+import { QuorumContact } from './cas-contact.ts';
 import {
   type CasChangeResult,
   type CasResult,
@@ -25,11 +25,11 @@ import {
   checkKey,
   type RegisterBackupResult,
   valueFault,
-} from './cas-requests.js';
-import { type CasRegisterOptions, type CasRegisterRestartOptions, checkNames, startCasDriver } from './cas-startup.js';
-import { type CasRegisterHealth, type CasRegisterStatus, healthOf, statusOf } from './cas-status.js';
-import { checkTarget } from './targets.js';
-import type { VotingDisabledEvent } from './voting-disabled.js';
+} from './cas-requests.ts';
+import { type CasRegisterOptions, type CasRegisterRestartOptions, checkNames, startCasDriver } from './cas-startup.ts';
+import { type CasRegisterHealth, type CasRegisterStatus, healthOf, statusOf } from './cas-status.ts';
+import { checkTarget } from './targets.ts';
+import type { VotingDisabledEvent } from './voting-disabled.ts';
 
 /** Events of a {@link CasRegister}, including the driver's events. */
 export interface CasRegisterEvents extends Omit<DriverEvents<CasTypes>, 'event'> {

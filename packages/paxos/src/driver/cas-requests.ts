@@ -1,8 +1,8 @@
 /** The results of a `CasRegister`'s requests, and the validation of their arguments. */
 import { BrandedError, ByteWriter, isUint8Array, outOfRange, writeString, wrongType } from '@dsys/codec';
 import type { Busy } from '@dsys/core/driver';
-import { MAX_KEY_BYTES } from '../cas/codec/limits.js';
-import type { CasChangeAnswer } from '../cas/types.js';
+import { MAX_KEY_BYTES } from '../cas/codec/limits.ts';
+import type { CasChangeAnswer } from '../cas/types.ts';
 
 /** Result of a membership change. After `unknown`, it is safe to repeat the call with the same target. */
 export type CasChangeResult = CasChangeAnswer | { readonly outcome: 'unknown' } | Busy;

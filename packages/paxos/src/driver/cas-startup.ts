@@ -2,14 +2,14 @@
 import { ByteReader, type OptionNames, resolveOptions, withoutUndefined } from '@dsys/codec';
 import type { CoreOf, Protocol } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
-import { OVERHEAD_BYTES } from '../cas/codec/limits.js';
-import type { CasPaxosCore } from '../cas/core.js';
-import { CAS_GROUP_NAMES, type CasGroup } from '../cas/group.js';
-import { CAS_OPTION_NAMES, CAS_SUGGESTIONS, type CasOptions, withDefaults } from '../cas/options.js';
-import { casPaxos } from '../cas/protocol.js';
-import type { CasTypes } from '../cas/types.js';
-import { MAX_VALUE_BYTES } from '../codec/limits.js';
-import { pickOptions } from '../option-checks.js';
+import { OVERHEAD_BYTES } from '../cas/codec/limits.ts';
+import type { CasPaxosCore } from '../cas/core.ts';
+import { CAS_GROUP_NAMES, type CasGroup } from '../cas/group.ts';
+import { CAS_OPTION_NAMES, CAS_SUGGESTIONS, type CasOptions, withDefaults } from '../cas/options.ts';
+import { casPaxos } from '../cas/protocol.ts';
+import type { CasTypes } from '../cas/types.ts';
+import { MAX_VALUE_BYTES } from '../codec/limits.ts';
+import { pickOptions } from '../option-checks.ts';
 
 /**
  * Options for {@link CasRegister.restart} and {@link CasRegister.join}. The node learns the current members from its

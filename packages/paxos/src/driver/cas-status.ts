@@ -1,8 +1,8 @@
 import { type DriverStatus, type Health, type HealthReason, maskConfiguration } from '@dsys/core/driver';
-import { exhaustedLimit } from '../cas/key-limits.js';
-import type { CasMembers } from '../cas/members.js';
-import { MEMBERS_KEY } from '../cas/message.js';
-import { type CasState, mayVote } from '../cas/state.js';
+import { exhaustedLimit } from '../cas/key-limits.ts';
+import type { CasMembers } from '../cas/members.ts';
+import { MEMBERS_KEY } from '../cas/message.ts';
+import { type CasState, mayVote } from '../cas/state.ts';
 
 /** Health of a {@link CasRegister}. A node that is not a member, or that refuses new keys, is live but not ready. */
 export interface CasRegisterHealth extends Omit<Health, 'reasons'> {

@@ -12,14 +12,14 @@ import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkRecords } from '@dsys/core/format';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { SnapshotStore, Storage, StoredRecord } from '@dsys/wal';
-import type { Ballot } from '../ballot.js';
-import { encodeRecords } from '../multi/codec/records.js';
-import { checkGroup, identityOf } from '../multi/membership/group.js';
-import type { SlotEntry } from '../multi/replication/entry.js';
-import type { LogRecord } from '../multi/storage/record.js';
-import { replay } from '../multi/storage/replay.js';
-import { consecutiveSlots } from '../multi/storage/stored-slots.js';
-import { copySnapshot, type RestoreTarget, TARGET_NAMES } from './restore.js';
+import type { Ballot } from '../ballot.ts';
+import { encodeRecords } from '../multi/codec/records.ts';
+import { checkGroup, identityOf } from '../multi/membership/group.ts';
+import type { SlotEntry } from '../multi/replication/entry.ts';
+import type { LogRecord } from '../multi/storage/record.ts';
+import { replay } from '../multi/storage/replay.ts';
+import { consecutiveSlots } from '../multi/storage/stored-slots.ts';
+import { copySnapshot, type RestoreTarget, TARGET_NAMES } from './restore.ts';
 
 /** The storage of a stopped Multi-Paxos node, from which {@link recoverLog} creates a new cluster. */
 export interface LogSurvivor {

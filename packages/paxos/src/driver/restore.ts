@@ -2,15 +2,15 @@
 import { isMap, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
-import type { RegisterBackup } from '../cas/backup.js';
-import { encodeRecords as encodeRegisters } from '../cas/codec/records.js';
-import { checkGroup as checkRegisters, identityOf as registerIdentity } from '../cas/group.js';
-import { voteOn } from '../cas/vote.js';
-import { encodeRecords } from '../multi/codec/records.js';
-import type { LogMembers } from '../multi/membership/configuration.js';
-import { checkGroup, type InitialMember, identityOf } from '../multi/membership/group.js';
-import { type LogBackup, WrongLogBackup } from '../multi/snapshots/backup.js';
-import type { LogRecord } from '../multi/storage/record.js';
+import type { RegisterBackup } from '../cas/backup.ts';
+import { encodeRecords as encodeRegisters } from '../cas/codec/records.ts';
+import { checkGroup as checkRegisters, identityOf as registerIdentity } from '../cas/group.ts';
+import { voteOn } from '../cas/vote.ts';
+import { encodeRecords } from '../multi/codec/records.ts';
+import type { LogMembers } from '../multi/membership/configuration.ts';
+import { checkGroup, type InitialMember, identityOf } from '../multi/membership/group.ts';
+import { type LogBackup, WrongLogBackup } from '../multi/snapshots/backup.ts';
+import type { LogRecord } from '../multi/storage/record.ts';
 
 /** The new cluster that a restore creates. It has one member; others can join once it runs. */
 export interface RestoreTarget {

@@ -2,11 +2,11 @@
 import { ByteReader, outOfRange } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
 import { defaultSnapshotAfterEntries } from '@dsys/core/driver';
-import { RECORD_BYTES } from '../multi/codec/records.js';
-import { defaultMaxChunkBytes, LOG_OPTION_NAMES, type LogSettings, withDefaults } from '../multi/options.js';
-import type { MultiPaxosTypes } from '../multi/types.js';
-import { pickOptions } from '../option-checks.js';
-import type { MultiPaxosRestartOptions } from './multi-paxos-node.js';
+import { RECORD_BYTES } from '../multi/codec/records.ts';
+import { defaultMaxChunkBytes, LOG_OPTION_NAMES, type LogSettings, withDefaults } from '../multi/options.ts';
+import type { MultiPaxosTypes } from '../multi/types.ts';
+import { pickOptions } from '../option-checks.ts';
+import type { MultiPaxosRestartOptions } from './multi-paxos-node.ts';
 
 /** Overhead reserved in a message for up to three ballots and the cluster name. */
 const OVERHEAD_BYTES = 1_000;

@@ -3,11 +3,11 @@
  * arrays.
  */
 import { type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
-import { type CasMembers, type CasTarget, checkVoters } from '../cas/members.js';
-import type { LogMembers } from '../multi/membership/configuration.js';
-import type { LogTarget } from '../multi/types.js';
-import { checkNestedNames, MEMBER_NAMES } from '../option-checks.js';
-import { checkQuorumNames } from '../quorum-checks.js';
+import { type CasMembers, type CasTarget, checkVoters } from '../cas/members.ts';
+import type { LogMembers } from '../multi/membership/configuration.ts';
+import type { LogTarget } from '../multi/types.ts';
+import { checkNestedNames, MEMBER_NAMES } from '../option-checks.ts';
+import { checkQuorumNames } from '../quorum-checks.ts';
 
 type GivenCasTarget = CasTarget & Partial<Omit<CasMembers, 'voters'>> & { readonly learners?: unknown };
 

@@ -16,10 +16,10 @@
  * `docs/decisions/0165-old-copies.md` has the reasons, and the cases that remain undetected.
  */
 import { contradictedHistory, type SafetyViolation } from '@dsys/core';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { partsOf } from './membership/disk-generation.js';
-import type { SlotEntry } from './replication/entry.js';
-import { isSameBallot, type LogState } from './state.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { partsOf } from './membership/disk-generation.ts';
+import type { SlotEntry } from './replication/entry.ts';
+import { isSameBallot, type LogState } from './state.ts';
 
 /**
  * A node's knowledge when it started or joined the current ballot, and the progress of the comparison. Immutable.

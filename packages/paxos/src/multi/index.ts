@@ -1,23 +1,23 @@
 /** Exports of Multi-Paxos. */
 
-export { MultiPaxosCore } from './core.js';
+export { MultiPaxosCore } from './core.ts';
 export type {
   ConfigurationEpoch,
   LogMember,
   LogMembers,
   MemberInput,
   MembersInput,
-} from './membership/configuration.js';
-export type { InitialMember, MultiPaxosGroup } from './membership/group.js';
-export type { LogMessage, LogMessageBody, MessageHead } from './message.js';
-export type { MultiPaxosCoreOptions, MultiPaxosOptions } from './options.js';
-export { multiPaxos } from './protocol.js';
-export type { LogSnapshot, SlotEntry } from './replication/entry.js';
-export { type LogBackup, openLogBackup, WrongLogBackup } from './snapshots/backup.js';
-export type { LogState } from './state.js';
-export { type LogDiskState, readLogDisk } from './storage/disk.js';
-export type { LogRecord } from './storage/record.js';
-export { AcceptorStateLost } from './storage/recover.js';
+} from './membership/configuration.ts';
+export type { InitialMember, MultiPaxosGroup } from './membership/group.ts';
+export type { LogMessage, LogMessageBody, MessageHead } from './message.ts';
+export type { MultiPaxosCoreOptions, MultiPaxosOptions } from './options.ts';
+export { multiPaxos } from './protocol.ts';
+export type { LogSnapshot, SlotEntry } from './replication/entry.ts';
+export { type LogBackup, openLogBackup, WrongLogBackup } from './snapshots/backup.ts';
+export type { LogState } from './state.ts';
+export { type LogDiskState, readLogDisk } from './storage/disk.ts';
+export type { LogRecord } from './storage/record.ts';
+export { AcceptorStateLost } from './storage/recover.ts';
 export type {
   LogRole,
   LogTarget,
@@ -26,4 +26,4 @@ export type {
   MultiPaxosInput,
   MultiPaxosTypes,
   Refused,
-} from './types.js';
+} from './types.ts';

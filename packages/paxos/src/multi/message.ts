@@ -8,9 +8,9 @@
  * is a heartbeat.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import type { LogMembers } from './membership/configuration.js';
-import type { LogSnapshot, SlotEntry } from './replication/entry.js';
+import type { Ballot } from '../ballot.ts';
+import type { LogMembers } from './membership/configuration.ts';
+import type { LogSnapshot, SlotEntry } from './replication/entry.ts';
 
 /** The header of every Multi-Paxos message. */
 export interface MessageHead {

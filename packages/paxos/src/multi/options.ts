@@ -1,9 +1,9 @@
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { electionRangeOf, MAX_GROWN_CHUNK_BYTES, READ_OVERLAP_MS } from '@dsys/core';
 import { DEFAULT_SNAPSHOT_AFTER_ENTRIES } from '@dsys/core/snapshots';
-import { checkNestedNames, integer, RANGE_NAMES } from '../option-checks.js';
-import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.js';
-import { MAX_INCARNATION } from './membership/disk-generation.js';
+import { checkNestedNames, integer, RANGE_NAMES } from '../option-checks.ts';
+import { MAX_ENTRY_BYTES, MAX_SLOTS } from './codec/limits.ts';
+import { MAX_INCARNATION } from './membership/disk-generation.ts';
 
 /** Per-node settings of Multi-Paxos. */
 export interface MultiPaxosOptions {

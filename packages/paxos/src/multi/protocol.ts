@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import { incrementalRecovery, type Protocol } from '@dsys/core';
-import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.js';
-import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './membership/group.js';
-import { recovering } from './storage/recover.js';
-import type { MultiPaxosTypes } from './types.js';
+import { LOG_CODEC, type LogCodec } from './codec/versioned-codec.ts';
+import { fingerprintMessage, fingerprintRecords } from './fingerprint.ts';
+import { checkGroup, LOG_GROUP_NAMES, type MultiPaxosGroup } from './membership/group.ts';
+import { recovering } from './storage/recover.ts';
+import type { MultiPaxosTypes } from './types.ts';
 
 /**
  * Returns Multi-Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it in a

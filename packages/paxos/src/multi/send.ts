@@ -1,7 +1,7 @@
 /** Adds the common header to a message and sends it. */
 import type { Lane, NodeId } from '@dsys/transport';
-import type { LogMessage, LogMessageBody } from './message.js';
-import type { LogState, Outputs } from './state.js';
+import type { LogMessage, LogMessageBody } from './message.ts';
+import type { LogState, Outputs } from './state.ts';
 
 export function send(
   { configurationHash, diskGeneration }: LogState,

@@ -1,20 +1,20 @@
 import type { Identity, Output, Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../ballot.js';
-import type { AcceptorFields } from './acceptor.js';
-import type { FollowerFields } from './election/follower.js';
-import type { LeaderFields, Leading } from './election/leader-state.js';
-import type { Attempt } from './election/phase1.js';
-import { epochsAfter, isVoterIn } from './membership/configuration.js';
-import type { MembershipFields } from './membership/membership.js';
-import type { LogSettings } from './options.js';
-import type { ApplyFields } from './replication/apply.js';
-import type { ReadFields } from './replication/reads.js';
-import type { SlotLog } from './replication/slot-log.js';
-import type { SnapshotFields } from './snapshots/snapshots.js';
-import type { StorageFields } from './storage/durability.js';
-import type { LogRole, MultiPaxosTypes } from './types.js';
-import type { VersionFields } from './upgrades/versions.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import type { AcceptorFields } from './acceptor.ts';
+import type { FollowerFields } from './election/follower.ts';
+import type { LeaderFields, Leading } from './election/leader-state.ts';
+import type { Attempt } from './election/phase1.ts';
+import { epochsAfter, isVoterIn } from './membership/configuration.ts';
+import type { MembershipFields } from './membership/membership.ts';
+import type { LogSettings } from './options.ts';
+import type { ApplyFields } from './replication/apply.ts';
+import type { ReadFields } from './replication/reads.ts';
+import type { SlotLog } from './replication/slot-log.ts';
+import type { SnapshotFields } from './snapshots/snapshots.ts';
+import type { StorageFields } from './storage/durability.ts';
+import type { LogRole, MultiPaxosTypes } from './types.ts';
+import type { VersionFields } from './upgrades/versions.ts';
 
 /**
  * The state of the three roles, which every node has for all slots (Paxos Made Simple §3).

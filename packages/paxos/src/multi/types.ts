@@ -1,10 +1,10 @@
 import type { Ref, SlowLinkHint } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import type { LogMembers, MembersInput } from './membership/configuration.js';
-import type { LogMessage } from './message.js';
-import type { MultiPaxosCoreOptions } from './options.js';
-import type { LogRecord } from './storage/record.js';
+import type { Ballot } from '../ballot.ts';
+import type { LogMembers, MembersInput } from './membership/configuration.ts';
+import type { LogMessage } from './message.ts';
+import type { MultiPaxosCoreOptions } from './options.ts';
+import type { LogRecord } from './storage/record.ts';
 
 /** The target of a Multi-Paxos membership change. */
 export type LogTarget = Required<Pick<MembersInput, 'voters' | 'learners'>> & Pick<MembersInput, 'quorums'>;

@@ -10,11 +10,11 @@ import {
   statusEnvelope,
 } from '@dsys/core/operator';
 import type { StorageStatus } from '@dsys/wal';
-import type { CasTarget } from '../cas/members.js';
-import type { CasRegister } from '../driver/cas-register.js';
-import type { CasRegisterHealth, CasRegisterStatus } from '../driver/cas-status.js';
-import { checkTarget } from '../driver/targets.js';
-import { isSameMembers } from './same-members.js';
+import type { CasTarget } from '../cas/members.ts';
+import type { CasRegister } from '../driver/cas-register.ts';
+import type { CasRegisterHealth, CasRegisterStatus } from '../driver/cas-status.ts';
+import { checkTarget } from '../driver/targets.ts';
+import { isSameMembers } from './same-members.ts';
 
 /** Response of a `CasRegister` to `GET status`. Later releases may add fields. */
 export interface CasOperatorStatus extends Omit<CasRegisterStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {

@@ -6,6 +6,6 @@
  * @module
  */
 export type { AdminOptions, IncomingRequest, OutgoingReply } from '@dsys/core/operator';
-export type { CasOperatorStatus } from './cas-routes.js';
-export type { LogOperatorStatus } from './log-routes.js';
-export { type OperatorStatus, operatorHandler, operatorListener } from './routes.js';
+export type { CasOperatorStatus } from './cas-routes.ts';
+export type { LogOperatorStatus } from './log-routes.ts';
+export { type OperatorStatus, operatorHandler, operatorListener } from './routes.ts';

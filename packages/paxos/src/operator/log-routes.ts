@@ -1,10 +1,10 @@
 import { BadRequest, logRoutes, type Routes, statusEnvelope } from '@dsys/core/operator';
 import type { ServiceStatus } from '@dsys/core/service';
 import type { StorageStatus } from '@dsys/wal';
-import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.js';
-import { copyTarget } from '../driver/targets.js';
-import type { LogTarget } from '../multi/types.js';
-import { isSameMembers } from './same-members.js';
+import type { MultiPaxosHealth, MultiPaxosNode, MultiPaxosStatus } from '../driver/multi-paxos-node.ts';
+import { copyTarget } from '../driver/targets.ts';
+import type { LogTarget } from '../multi/types.ts';
+import { isSameMembers } from './same-members.ts';
 
 /** Response of a `MultiPaxosNode` to `GET status`. Later releases may add fields. */
 export interface LogOperatorStatus extends Omit<MultiPaxosStatus, 'storage' | 'counts' | 'outstanding' | 'lag'> {

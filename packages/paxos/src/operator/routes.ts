@@ -11,11 +11,11 @@ import {
   probes,
   type Routes,
 } from '@dsys/core/operator';
-import type { CasRegister } from '../driver/cas-register.js';
-import type { MultiPaxosNode } from '../driver/multi-paxos-node.js';
-import type { PaxosNode, PaxosStatus } from '../driver/paxos-node.js';
-import { casRoutes } from './cas-routes.js';
-import { multiPaxosRoutes } from './log-routes.js';
+import type { CasRegister } from '../driver/cas-register.ts';
+import type { MultiPaxosNode } from '../driver/multi-paxos-node.ts';
+import type { PaxosNode, PaxosStatus } from '../driver/paxos-node.ts';
+import { casRoutes } from './cas-routes.ts';
+import { multiPaxosRoutes } from './log-routes.ts';
 
 /** Response of a `PaxosNode` to `GET status`. Later releases may add fields. */
 export interface OperatorStatus

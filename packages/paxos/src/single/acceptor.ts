@@ -8,10 +8,10 @@
 import { assert } from '@dsys/codec';
 import { afterAccept, afterPrepare, hasVotedInPromised } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, isFast, isRecovery } from '../ballot.js';
-import type { Vote } from './choose.js';
-import { sendRecoveryAccept } from './coordinator.js';
-import { mayVote, type Outputs, type PaxosState } from './state.js';
+import { type Ballot, isFast, isRecovery } from '../ballot.ts';
+import type { Vote } from './choose.ts';
+import { sendRecoveryAccept } from './coordinator.ts';
+import { mayVote, type Outputs, type PaxosState } from './state.ts';
 
 /** Phase 1b: promises to reject all lower ballots, unless a higher ballot is already promised. */
 export function onPrepare(s: PaxosState, from: NodeId, ballot: Ballot, out: Outputs): void {

@@ -21,9 +21,9 @@ import { wrongType } from '@dsys/codec';
 import { SafetyViolation } from '@dsys/core';
 import { highestVotes } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import { hasQuorum, type QuorumSystem } from '../quorums.js';
-import { isSameValue } from './state.js';
+import type { Ballot } from '../ballot.ts';
+import { hasQuorum, type QuorumSystem } from '../quorums.ts';
+import { isSameValue } from './state.ts';
 
 /** An acceptor's vote: the value that it accepted in a ballot. */
 export interface Vote {

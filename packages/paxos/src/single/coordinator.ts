@@ -8,11 +8,11 @@
  * its own vote is durable (`sendRecoveryAccept`). An acceptor that has lost state never coordinates.
  */
 
-import { isFast, recoveryBallot } from '../ballot.js';
-import type { Instance } from '../instance.js';
-import { hasQuorum } from '../quorums.js';
-import { choose, type Vote } from './choose.js';
-import { isSameValue, mayVote, type Outputs, type PaxosState } from './state.js';
+import { isFast, recoveryBallot } from '../ballot.ts';
+import type { Instance } from '../instance.ts';
+import { hasQuorum } from '../quorums.ts';
+import { choose, type Vote } from './choose.ts';
+import { isSameValue, mayVote, type Outputs, type PaxosState } from './state.ts';
 
 /** On the coordinator, starts the recovery ballot once the fast-round votes show a collision. */
 export function maybeRecover(s: PaxosState): void {

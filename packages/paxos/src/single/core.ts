@@ -16,16 +16,16 @@
 import { unreachable } from '@dsys/codec';
 import type { CoreOf, Input, Output, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { onAccept, onPrepare, sendDurable } from './acceptor.js';
-import { maybeRecover } from './coordinator.js';
-import { onPersisted, onWriteRefused, persistChanges } from './durability.js';
-import { fingerprintState } from './fingerprint.js';
-import { learn, learnDeadline, onAccepted, onLearn, requestDecision, waitForDecision } from './learner.js';
-import type { PaxosMessage } from './message.js';
-import { onPromise, onRefused, propose, startBallot, takeOver } from './proposer.js';
-import type { Outputs, PaxosState } from './state.js';
-import type { PaxosTypes } from './types.js';
-import { applyWriteVersion, recordPeerVersion } from './version.js';
+import { onAccept, onPrepare, sendDurable } from './acceptor.ts';
+import { maybeRecover } from './coordinator.ts';
+import { onPersisted, onWriteRefused, persistChanges } from './durability.ts';
+import { fingerprintState } from './fingerprint.ts';
+import { learn, learnDeadline, onAccepted, onLearn, requestDecision, waitForDecision } from './learner.ts';
+import type { PaxosMessage } from './message.ts';
+import { onPromise, onRefused, propose, startBallot, takeOver } from './proposer.ts';
+import type { Outputs, PaxosState } from './state.ts';
+import type { PaxosTypes } from './types.ts';
+import { applyWriteVersion, recordPeerVersion } from './version.ts';
 
 /**
  * The deterministic state machine of a single-decree Paxos node. It does no I/O. Created by `recover` on the protocol

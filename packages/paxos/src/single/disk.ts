@@ -2,10 +2,10 @@
 import type { Identity } from '@dsys/core';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import type { Ballot } from '../ballot.js';
-import type { Vote } from './choose.js';
-import { CODEC } from './codec/versioned-codec.js';
-import { replay } from './replay.js';
+import type { Ballot } from '../ballot.ts';
+import type { Vote } from './choose.ts';
+import { CODEC } from './codec/versioned-codec.ts';
+import { replay } from './replay.ts';
 
 /** The state that a single-decree node would recover from its storage. */
 export interface DiskState {

@@ -1,9 +1,9 @@
 /** Tracks durable and in-flight writes. `sendDurable` in acceptor.ts sends the messages that depend on them. */
 import type { Position } from '@dsys/wal';
-import { compareBallots } from '../ballot.js';
-import { identityOf } from '../instance.js';
-import type { PaxosRecord } from './record.js';
-import type { Outputs, PaxosState, Saved } from './state.js';
+import { compareBallots } from '../ballot.ts';
+import { identityOf } from '../instance.ts';
+import type { PaxosRecord } from './record.ts';
+import type { Outputs, PaxosState, Saved } from './state.ts';
 
 /** The fields of a node's state for its disk. */
 export interface StorageFields {

@@ -17,12 +17,12 @@ import {
   unordered,
 } from '@dsys/core/fingerprint';
 import type { StoredRecord } from '@dsys/wal';
-import { ballot } from '../fingerprint.js';
-import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
-import { learnDeadline } from './learner.js';
-import type { PaxosMessage } from './message.js';
-import { replay } from './replay.js';
-import { type Attempt, type PaxosState, refsOf } from './state.js';
+import { ballot } from '../fingerprint.ts';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.ts';
+import { learnDeadline } from './learner.ts';
+import type { PaxosMessage } from './message.ts';
+import { replay } from './replay.ts';
+import { type Attempt, type PaxosState, refsOf } from './state.ts';
 
 const RULES = { id: node, ballot, promised: ballot };
 const value = structural(RULES);

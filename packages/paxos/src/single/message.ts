@@ -6,8 +6,8 @@
  *
  * In the fast round, a proposer starts with `accept`, and acceptors send `accepted` to all learners.
  */
-import type { Ballot } from '../ballot.js';
-import type { Vote } from './choose.js';
+import type { Ballot } from '../ballot.ts';
+import type { Vote } from './choose.ts';
 
 /** A message between two nodes of one instance. */
 export type PaxosMessage = {

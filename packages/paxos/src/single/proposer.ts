@@ -10,11 +10,11 @@ import { assert } from '@dsys/codec';
 import type { Command } from '@dsys/core';
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots, FAST_BALLOT } from '../ballot.js';
-import { MAX_ROUND } from '../codec/limits.js';
-import { hasQuorum } from '../quorums.js';
-import { choose, type Vote } from './choose.js';
-import { isProposer, type Outputs, type PaxosState, withEntry } from './state.js';
+import { type Ballot, compareBallots, FAST_BALLOT } from '../ballot.ts';
+import { MAX_ROUND } from '../codec/limits.ts';
+import { hasQuorum } from '../quorums.ts';
+import { choose, type Vote } from './choose.ts';
+import { isProposer, type Outputs, type PaxosState, withEntry } from './state.ts';
 
 const NO_PROMISES: ReadonlyMap<NodeId, Vote | null> = new Map();
 

@@ -1,10 +1,10 @@
 import { resolveOptions } from '@dsys/codec';
 import type { Protocol } from '@dsys/core';
-import { checkInstance, INSTANCE_NAMES, type PaxosInstance } from '../instance.js';
-import { CODEC, type VersionedCodec } from './codec/versioned-codec.js';
-import { fingerprintMessage, fingerprintRecords } from './fingerprint.js';
-import { recover } from './recover.js';
-import type { PaxosTypes } from './types.js';
+import { checkInstance, INSTANCE_NAMES, type PaxosInstance } from '../instance.ts';
+import { CODEC, type VersionedCodec } from './codec/versioned-codec.ts';
+import { fingerprintMessage, fingerprintRecords } from './fingerprint.ts';
+import { recover } from './recover.ts';
+import type { PaxosTypes } from './types.ts';
 
 /**
  * Returns single-decree Paxos as a protocol without I/O, for `@dsys/sim`, `@dsys/check` or a custom driver. To run it

@@ -1,6 +1,6 @@
 /** Log records of a single-decree node. Recovery replays them in order, and a later ballot replaces an earlier one. */
 import type { Identity } from '@dsys/core';
-import type { Ballot } from '../ballot.js';
+import type { Ballot } from '../ballot.ts';
 
 /** A log record of a single-decree node. `version` is the format version, omitted if it is 1. */
 export type PaxosRecord = {

@@ -2,15 +2,15 @@
 import { outOfRange } from '@dsys/codec';
 import { isSameIdentity, type Recovered, type Recovery, seededRandom, split, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { QuorumConfigMismatch } from '../errors.js';
-import { type Instance, identityOf } from '../instance.js';
-import type { VersionedCodec } from './codec/versioned-codec.js';
-import { PaxosCore } from './core.js';
-import { NOTHING, persistChanges } from './durability.js';
-import { type PaxosCoreOptions, withDefaults } from './options.js';
-import { replay } from './replay.js';
-import type { Outputs, PaxosState, Saved } from './state.js';
-import type { PaxosTypes } from './types.js';
+import { QuorumConfigMismatch } from '../errors.ts';
+import { type Instance, identityOf } from '../instance.ts';
+import type { VersionedCodec } from './codec/versioned-codec.ts';
+import { PaxosCore } from './core.ts';
+import { NOTHING, persistChanges } from './durability.ts';
+import { type PaxosCoreOptions, withDefaults } from './options.ts';
+import { replay } from './replay.ts';
+import type { Outputs, PaxosState, Saved } from './state.ts';
+import type { PaxosTypes } from './types.ts';
 
 export function recover(
   instance: Instance,

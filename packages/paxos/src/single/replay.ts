@@ -1,11 +1,11 @@
 import type { Identity } from '@dsys/core';
 import { readLog } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { type Ballot, compareBallots } from '../ballot.js';
-import { NewerDisk } from '../errors.js';
-import type { VersionedCodec } from './codec/versioned-codec.js';
-import { NOTHING } from './durability.js';
-import type { Saved } from './state.js';
+import { type Ballot, compareBallots } from '../ballot.ts';
+import { NewerDisk } from '../errors.ts';
+import type { VersionedCodec } from './codec/versioned-codec.ts';
+import { NOTHING } from './durability.ts';
+import type { Saved } from './state.ts';
 
 /** The state reconstructed from a node's records. */
 export interface ReplayedState {

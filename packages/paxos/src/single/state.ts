@@ -1,12 +1,12 @@
 import type { Output, Random, Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../ballot.js';
-import type { Instance } from '../instance.js';
-import type { Vote } from './choose.js';
-import type { StorageFields } from './durability.js';
-import type { Settings } from './options.js';
-import type { PaxosTypes } from './types.js';
-import type { VersionFields } from './version.js';
+import type { Ballot } from '../ballot.ts';
+import type { Instance } from '../instance.ts';
+import type { Vote } from './choose.ts';
+import type { StorageFields } from './durability.ts';
+import type { Settings } from './options.ts';
+import type { PaxosTypes } from './types.ts';
+import type { VersionFields } from './version.ts';
 
 /**
  * The state of the three roles (Paxos Made Simple §2). Field values are immutable, except for `random`.

@@ -1,7 +1,7 @@
 import type { Ref } from '@dsys/core';
-import type { PaxosMessage } from './message.js';
-import type { PaxosCoreOptions } from './options.js';
-import type { PaxosRecord } from './record.js';
+import type { PaxosMessage } from './message.ts';
+import type { PaxosCoreOptions } from './options.ts';
+import type { PaxosRecord } from './record.ts';
 
 /** Results of a single-decree request, in addition to `unknown`, which every protocol can return. */
 export type PaxosAnswer =

@@ -7,8 +7,8 @@
  */
 import { commonVersion, FIRST_VERSION, stampOutputs } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
-import type { PaxosMessage } from './message.js';
-import { type Outputs, type PaxosState, withEntry } from './state.js';
+import type { PaxosMessage } from './message.ts';
+import { type Outputs, type PaxosState, withEntry } from './state.ts';
 
 /** The fields of a node's state for format versions. */
 export interface VersionFields {

@@ -1,8 +1,8 @@
 /** The rules of the CASPaxos acceptor and its disk. n1 receives hand-written parts. */
 import { expect, test } from 'vitest';
-import { type CasOptions, readRegisterDisk } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { accept, ballotOf, flushed, pendingWrites, prepare, receive, voteOf } from './scripted.js';
+import { type CasOptions, readRegisterDisk } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { accept, ballotOf, flushed, pendingWrites, prepare, receive, voteOf } from './scripted.ts';
 
 const [B3, B4, B5, B7] = [ballotOf(3), ballotOf(4), ballotOf(5), ballotOf(7)];
 

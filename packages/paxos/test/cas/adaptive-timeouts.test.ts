@@ -1,9 +1,9 @@
 /** How the duration of recent phases sets the proposer's timeouts, backoff and wait for other proposers. */
 import { expect, test } from 'vitest';
-import { pauseMs } from '../../src/cas/timeouts.js';
-import type { CasOptions } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { accept, ballotOf, prepare, receive, sent } from './scripted.js';
+import { pauseMs } from '../../src/cas/timeouts.ts';
+import type { CasOptions } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { accept, ballotOf, prepare, receive, sent } from './scripted.ts';
 
 /** Returns a cluster in which the two phases of n1's first change took these times. */
 function measured(firstMs: number, secondMs: number, options: CasOptions = {}): Harness {

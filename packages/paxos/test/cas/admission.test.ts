@@ -1,9 +1,9 @@
 /** The boundaries of `maxKeys` and `maxTombstones`. */
 import { expect, test } from 'vitest';
-import { exhaustedLimit } from '../../src/cas/key-limits.js';
-import { encodeRequest } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { accept, ballotOf, receive } from './scripted.js';
+import { exhaustedLimit } from '../../src/cas/key-limits.ts';
+import { encodeRequest } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { accept, ballotOf, receive } from './scripted.ts';
 
 test('near maxKeys, a pending creation counts once, and reads of absent keys do not count', () => {
   const harness = new Harness({ maxKeys: 3 });

@@ -1,11 +1,11 @@
 /** How the parts of a CASPaxos backup are checked and merged. */
 import { encodeBackupPart } from '@dsys/core/snapshots';
 import { expect, test } from 'vitest';
-import { backUp } from '../../src/cas/backup.js';
-import { encodeRecords } from '../../src/cas/codec/records.js';
-import { type CasRecord, openRegisterBackup } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { accept, ballotOf, prepare, receive, voteOf } from './scripted.js';
+import { backUp } from '../../src/cas/backup.ts';
+import { encodeRecords } from '../../src/cas/codec/records.ts';
+import { type CasRecord, openRegisterBackup } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { accept, ballotOf, prepare, receive, voteOf } from './scripted.ts';
 
 type Head = Extract<CasRecord, { type: 'identity' }>;
 

@@ -2,8 +2,8 @@ import { backupOf, inChunks } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { CasRegister, restoreRegisters } from '../../src/driver/index.js';
-import { openRegisterBackup, WrongRegisterBackup } from '../../src/index.js';
+import { CasRegister, restoreRegisters } from '../../src/driver/index.ts';
+import { openRegisterBackup, WrongRegisterBackup } from '../../src/index.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
 
 const bytes = (text) => new TextEncoder().encode(text);

@@ -1,21 +1,21 @@
 /** CASPaxos rules at their boundaries. Where a state takes many steps to reach, the test edits a copy of one. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { changesOn, onTombstoneChosen } from '../../src/cas/apply-changes.js';
-import { newTurn } from '../../src/cas/batch.js';
-import { settle } from '../../src/cas/core.js';
-import { onLateRefusal } from '../../src/cas/delete.js';
-import { keysToMigrate } from '../../src/cas/key-migration.js';
-import { begin } from '../../src/cas/proposer.js';
-import { answerRequest, dropOwn, enqueue } from '../../src/cas/requests.js';
-import type { CasState, Work } from '../../src/cas/state.js';
-import { recordLateResponse } from '../../src/cas/timeouts.js';
-import { sweep } from '../../src/cas/tombstone-gc.js';
-import { voteOn } from '../../src/cas/vote.js';
-import { type CasOptions, casPaxos, encodeRequest } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { begun, changed } from './members-harness.js';
-import { ballotOf, flushed, pendingWrites, prepare, receive, voteOf } from './scripted.js';
+import { changesOn, onTombstoneChosen } from '../../src/cas/apply-changes.ts';
+import { newTurn } from '../../src/cas/batch.ts';
+import { settle } from '../../src/cas/core.ts';
+import { onLateRefusal } from '../../src/cas/delete.ts';
+import { keysToMigrate } from '../../src/cas/key-migration.ts';
+import { begin } from '../../src/cas/proposer.ts';
+import { answerRequest, dropOwn, enqueue } from '../../src/cas/requests.ts';
+import type { CasState, Work } from '../../src/cas/state.ts';
+import { recordLateResponse } from '../../src/cas/timeouts.ts';
+import { sweep } from '../../src/cas/tombstone-gc.ts';
+import { voteOn } from '../../src/cas/vote.ts';
+import { type CasOptions, casPaxos, encodeRequest } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { begun, changed } from './members-harness.ts';
+import { ballotOf, flushed, pendingWrites, prepare, receive, voteOf } from './scripted.ts';
 
 const [B3, B5, B7] = [ballotOf(3), ballotOf(5), ballotOf(7)];
 

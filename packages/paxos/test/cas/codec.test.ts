@@ -1,13 +1,13 @@
 import { describeFormat, fromHex, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
-import { pairOf, withBuiltIn } from '../../src/cas/change.js';
-import { OVERHEAD_BYTES } from '../../src/cas/codec/limits.js';
-import { decodeRecords, encodeRecords } from '../../src/cas/codec/records.js';
-import { bytesOf as mostBytesOf } from '../../src/cas/message.js';
-import { decodeRequest } from '../../src/cas/request.js';
-import { type CasMessage, type CasRecord, casPaxos, encodeRequest, paxos } from '../../src/index.js';
+import { pairOf, withBuiltIn } from '../../src/cas/change.ts';
+import { OVERHEAD_BYTES } from '../../src/cas/codec/limits.ts';
+import { decodeRecords, encodeRecords } from '../../src/cas/codec/records.ts';
+import { bytesOf as mostBytesOf } from '../../src/cas/message.ts';
+import { decodeRequest } from '../../src/cas/request.ts';
+import { type CasMessage, type CasRecord, casPaxos, encodeRequest, paxos } from '../../src/index.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
-import { MESSAGES, RECORDS } from './samples.js';
+import { MESSAGES, RECORDS } from './samples.ts';
 
 const GROUP = { cluster: 'frozen', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] };
 const { encodeMessage, decodeMessage } = casPaxos(GROUP);

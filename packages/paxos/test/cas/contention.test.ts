@@ -1,7 +1,7 @@
 /** Without faults, contention delays a change but never leaves its outcome unknown. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
-import { TimedCluster } from './timed-cluster.js';
+import { Harness } from './harness.ts';
+import { TimedCluster } from './timed-cluster.ts';
 
 /** n1 appends 2 to the value 1 and receives no response. The change reaches n2 only if `isAdopted`. */
 function interrupted(isAdopted: boolean): { readonly harness: Harness; readonly ref: number } {

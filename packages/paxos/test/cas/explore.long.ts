@@ -1,8 +1,8 @@
 /** Exhaustive model checking of a register that two nodes change concurrently. */
 import { expect, test } from 'vitest';
-import type { CasOp } from '../../sim/cas-work.js';
-import { type CasGroup, casPaxos } from '../../src/index.js';
-import { exploreSpace } from './exploring.js';
+import type { CasOp } from '../../sim/cas-work.ts';
+import { type CasGroup, casPaxos } from '../../src/index.ts';
+import { exploreSpace } from './exploring.ts';
 
 const append = (node: string, value: string): { node: string; op: CasOp } => ({
   node,

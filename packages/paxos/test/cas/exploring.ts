@@ -6,10 +6,10 @@
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { type SimAction, World } from '@dsys/sim';
-import { casSystem } from '../../sim/cas-cluster.js';
-import { changesFollow, disksHold } from '../../sim/cas-monitors.js';
-import type { CasOp } from '../../sim/cas-work.js';
-import { type CasGroup, type CasPaxosCore, type CasTypes, compareBallots } from '../../src/index.js';
+import { casSystem } from '../../sim/cas-cluster.ts';
+import { changesFollow, disksHold } from '../../sim/cas-monitors.ts';
+import type { CasOp } from '../../sim/cas-work.ts';
+import { type CasGroup, type CasPaxosCore, type CasTypes, compareBallots } from '../../src/index.ts';
 
 export type CasWorld = World<CasTypes, CasOp>;
 

@@ -7,7 +7,7 @@ import {
   type CasTypes,
   casPaxos,
   encodeRequest,
-} from '../../src/index.js';
+} from '../../src/index.ts';
 
 const append = (value: Uint8Array | null, more: Uint8Array) => new Uint8Array([...(value ?? []), ...more]);
 

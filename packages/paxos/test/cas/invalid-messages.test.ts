@@ -1,8 +1,8 @@
 /** For every part of a CASPaxos message, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, type Row, type Table, testInvalidMessages } from '@dsys/scenario-kit';
-import { type Ballot, type CasMessage, type CasPart, type CasTypes, casPaxos } from '../../src/index.js';
-import { lowerBallots, otherBallots, PROMISED } from '../ballot-rows.js';
-import { Harness } from './harness.js';
+import { type Ballot, type CasMessage, type CasPart, type CasTypes, casPaxos } from '../../src/index.ts';
+import { lowerBallots, otherBallots, PROMISED } from '../ballot-rows.ts';
+import { Harness } from './harness.ts';
 
 type Rows = Record<string, Row<CasMessage, Harness>>;
 

@@ -3,7 +3,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { openTcp } from '@dsys/transport/tcp';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { CasRegister } from '../../src/driver/index.js';
+import { CasRegister } from '../../src/driver/index.ts';
 
 async function partsOf(id: string, listen: string, peers: Readonly<Record<string, string>>, disk = new MemoryDisk()) {
   const storage = openMemory(disk);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { exhaustedLimit } from '../../src/cas/key-limits.js';
-import type { CasOptions } from '../../src/index.js';
-import { Harness } from './harness.js';
+import { exhaustedLimit } from '../../src/cas/key-limits.ts';
+import type { CasOptions } from '../../src/index.ts';
+import { Harness } from './harness.ts';
 
 function withN3Down(options: CasOptions): Harness {
   const harness = new Harness(options);

@@ -1,8 +1,8 @@
 /** The rules that keep CASPaxos live while a node stays slow, full or unreachable, or keeps restarting. */
 import { expect, test } from 'vitest';
-import type { CasPart } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { begun, NEW, OLD, until } from './members-harness.js';
+import type { CasPart } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { begun, NEW, OLD, until } from './members-harness.ts';
 
 test('with one full and one slow disk of three, a change is decided', () => {
   const harness = new Harness();

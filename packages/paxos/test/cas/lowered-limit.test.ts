@@ -1,7 +1,7 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { CasRegister } from '../../src/driver/index.js';
+import { CasRegister } from '../../src/driver/index.ts';
 
 test('a value above a lowered valueBytes can be read, compared and deleted, but not changed to another large one', async () => {
   const disk = new MemoryDisk();

@@ -1,6 +1,6 @@
 /** Helpers for CASPaxos reconfiguration tests: three initial nodes and three joining nodes. */
 import { expect } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 export const OLD = ['n1', 'n2', 'n3'];
 export const NEW = ['n4', 'n5', 'n6'];

@@ -1,6 +1,6 @@
 /** Scripted CASPaxos reconfiguration scenarios. Each ID in a title has a mutant in `test/cas/mutants.ts`. */
 import { expect, test } from 'vitest';
-import { begun, changed, eraOf, NEW, OLD, until } from './members-harness.js';
+import { begun, changed, eraOf, NEW, OLD, until } from './members-harness.ts';
 
 test('replacing all three nodes migrates all keys', () => {
   const harness = begun();

@@ -3,8 +3,8 @@
  * sends requests and receives results over IPC.
  */
 
-import { CasRegister, type CasResult } from '../../src/driver/index.js';
-import { openParts } from '../process-parts.js';
+import { CasRegister, type CasResult } from '../../src/driver/index.ts';
+import { openParts } from '../process-parts.ts';
 
 /** A request from the parent. `number` matches it to its response. */
 export interface Asked {

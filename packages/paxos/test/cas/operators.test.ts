@@ -1,7 +1,7 @@
 /** CASPaxos membership changes that are invalid, repeated, or lose their coordinator. */
 import { expect, test } from 'vitest';
-import { decodeMembers } from '../../src/cas/codec/members.js';
-import { begun, eraOf, NEW, OLD, until } from './members-harness.js';
+import { decodeMembers } from '../../src/cas/codec/members.ts';
+import { begun, eraOf, NEW, OLD, until } from './members-harness.ts';
 
 test('a change does not start if the target has no reachable majority', () => {
   const harness = begun({ requestTimeoutMs: 1_000 });

@@ -3,8 +3,8 @@ import type { ChildProcess } from 'node:child_process';
 import { type HistoryEvent, keyValue, linearizable } from '@dsys/check';
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { IDS, nodeProcesses } from '../processes.js';
-import type { Asked, Told } from './node-process.js';
+import { IDS, nodeProcesses } from '../processes.ts';
+import type { Asked, Told } from './node-process.ts';
 
 const CLIENTS = 6;
 const KILLS = 6;

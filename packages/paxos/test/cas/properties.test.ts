@@ -3,7 +3,7 @@
 import { below } from '@dsys/core';
 import type { ProtocolUnderTest } from '@dsys/core/testing';
 import { nodeIds, testConformance } from '@dsys/scenario-kit/conformance';
-import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.js';
+import { type CasTypes, casPaxos, encodeRequest } from '../../src/index.ts';
 
 const CHANGES = ['get', 'set', 'delete', 'add'];
 

@@ -1,9 +1,9 @@
 /** The rules of the CASPaxos proposer: quorums, value selection, timeouts and tombstone collection. */
 import { expect, test } from 'vitest';
-import { MAX_ROUND } from '../../src/codec/limits.js';
-import type { Ballot, CasPart } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { accept, ballotOf, prepare, receive, runFor, sent, voteOf } from './scripted.js';
+import { MAX_ROUND } from '../../src/codec/limits.ts';
+import type { Ballot, CasPart } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { accept, ballotOf, prepare, receive, runFor, sent, voteOf } from './scripted.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 const FIVE = [...THREE, 'n4', 'n5'];

@@ -1,10 +1,10 @@
 /** The steps and timers of a CASPaxos membership change. n1 receives hand-written parts. */
 import { expect, test } from 'vitest';
-import { decodeMembers } from '../../src/cas/codec/members.js';
-import type { Ballot, CasMembers, CasPart } from '../../src/index.js';
-import { Harness } from './harness.js';
-import { begun, changed, eraOf, OLD } from './members-harness.js';
-import { accept, ballotOf, flushed, prepare, receive, runFor, sent } from './scripted.js';
+import { decodeMembers } from '../../src/cas/codec/members.ts';
+import type { Ballot, CasMembers, CasPart } from '../../src/index.ts';
+import { Harness } from './harness.ts';
+import { begun, changed, eraOf, OLD } from './members-harness.ts';
+import { accept, ballotOf, flushed, prepare, receive, runFor, sent } from './scripted.ts';
 
 const TARGET = ['n1', 'n2', 'n4'];
 const GREETING: CasPart = { type: 'greeting', key: '' };

@@ -2,8 +2,8 @@
 import { type MemoryNetwork, memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { CasRegister, type CasRegisterOptions, type CasResult } from '../../src/driver/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
+import { CasRegister, type CasRegisterOptions, type CasResult } from '../../src/driver/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const bytes = (text: string) => new TextEncoder().encode(text);

@@ -3,8 +3,8 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { CasRegister } from '../../src/driver/index.js';
-import { Harness } from './harness.js';
+import { CasRegister } from '../../src/driver/index.ts';
+import { Harness } from './harness.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const votersOf = (...ids: string[]) => ({ voters: ids.map((id) => ({ id, address: id })) });

@@ -2,7 +2,7 @@
 import { casNodes, lastingFaultsSystem } from '@dsys/scenario-kit/lasting';
 import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { CasRegister } from '../../src/driver/index.js';
+import { CasRegister } from '../../src/driver/index.ts';
 
 const CHOICE = { core: ['n1', 'n2', 's1', 's2'], outside: ['n3'] };
 const STOP_AT_US = 100_000_000;

@@ -1,5 +1,5 @@
 /** Samples of every message and record, including edge cases. */
-import type { CasMessage, CasRecord, CasVote } from '../../src/index.js';
+import type { CasMessage, CasRecord, CasVote } from '../../src/index.ts';
 
 const member = { id: 'n1', incarnation: 1, address: '', since: 1 };
 const founders = { era: 1, voters: [member], next: null, floor: null };

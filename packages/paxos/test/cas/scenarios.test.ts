@@ -1,8 +1,8 @@
 /** Scripted scenarios for the known pitfalls of CASPaxos. Each ID in a title has a mutant in `test/cas/mutants.ts`. */
 import { expect, test } from 'vitest';
-import { newTurn, sendParts } from '../../src/cas/batch.js';
-import type { CasState } from '../../src/cas/state.js';
-import { Harness } from './harness.js';
+import { newTurn, sendParts } from '../../src/cas/batch.ts';
+import type { CasState } from '../../src/cas/state.ts';
+import { Harness } from './harness.ts';
 
 /** Sets `a` to 1 on all nodes through n1. */
 function begun(...given: ConstructorParameters<typeof Harness>): Harness {

@@ -1,7 +1,7 @@
 /** Helpers for tests of single CASPaxos rules. Parts concern the key `a` unless stated otherwise. */
 import { bytesOf, type Filter } from '@dsys/scenario-kit';
-import type { Ballot, CasMessage, CasPart } from '../../src/index.js';
-import type { Harness } from './harness.js';
+import type { Ballot, CasMessage, CasPart } from '../../src/index.ts';
+import type { Harness } from './harness.ts';
 
 export const ballotOf = (round: number, id = 'n2'): Ballot => ({ round, incarnation: 1, boot: 1, id });
 

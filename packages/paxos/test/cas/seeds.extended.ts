@@ -1,7 +1,7 @@
 /** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- cas`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { CAS } from '../seeds.js';
+import { CAS } from '../seeds.ts';
 
 test('registers on three nodes are linearizable under fault injection', () => {
   const [[, system, run]] = CAS;

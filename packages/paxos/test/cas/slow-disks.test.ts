@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TimedCluster } from './timed-cluster.js';
+import { TimedCluster } from './timed-cluster.ts';
 
 const SLOW = { delayMs: 50, flushMs: 1_000 };
 

@@ -1,5 +1,5 @@
 /** A CASPaxos cluster in virtual time, with a fixed message delay and flush duration. */
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 export class TimedCluster extends Harness {
   /** When each message in flight arrives. */

@@ -1,7 +1,7 @@
 /** Rolling upgrades of CASPaxos. `npm run sim -- cas-upgrades` tests many more orders. */
 import { expect, test } from 'vitest';
-import type { CasRecord } from '../../src/index.js';
-import { mockCasUpgrade, needsNewer } from '../../src/upgrade-testing.js';
+import type { CasRecord } from '../../src/index.ts';
+import { mockCasUpgrade, needsNewer } from '../../src/upgrade-testing.ts';
 
 const { older, newer } = mockCasUpgrade({ cluster: 'c', members: [{ id: 'n1' }] });
 const ballot = { round: 1, incarnation: 1, boot: 1, id: 'n1' };

@@ -1,12 +1,12 @@
 /** The pure rules of CASPaxos: vote histories, change functions, joint quorums and size bounds. */
 import { bytesOf, textOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { changed, pairOf, withBuiltIn } from '../../src/cas/change.js';
-import { areSame, type CasMember, checkVoters, hasQuorum, keepsState } from '../../src/cas/members.js';
-import { bytesOf as sizeOf } from '../../src/cas/message.js';
-import { type CasVote, descendsFrom, isNextBallot, isSameValue, MAX_RUNS, voteOn } from '../../src/cas/vote.js';
-import { type Ballot, type CasPart, casPaxos } from '../../src/index.js';
-import { ballotOf, voteOf } from './scripted.js';
+import { changed, pairOf, withBuiltIn } from '../../src/cas/change.ts';
+import { areSame, type CasMember, checkVoters, hasQuorum, keepsState } from '../../src/cas/members.ts';
+import { bytesOf as sizeOf } from '../../src/cas/message.ts';
+import { type CasVote, descendsFrom, isNextBallot, isSameValue, MAX_RUNS, voteOn } from '../../src/cas/vote.ts';
+import { type Ballot, type CasPart, casPaxos } from '../../src/index.ts';
+import { ballotOf, voteOf } from './scripted.ts';
 
 const bytes = (text: string | null) => (text === null ? null : bytesOf(text));
 

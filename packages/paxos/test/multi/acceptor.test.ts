@@ -1,7 +1,7 @@
 /** The rules of the Multi-Paxos acceptor. n3 receives hand-written messages. */
 import { expect, test } from 'vitest';
-import { MAX_SLOTS } from '../../src/multi/codec/limits.js';
-import { accept, ballotOf, commit, flushed, led, pendingRecords, prepare, receive } from './scripted.js';
+import { MAX_SLOTS } from '../../src/multi/codec/limits.ts';
+import { accept, ballotOf, commit, flushed, led, pendingRecords, prepare, receive } from './scripted.ts';
 
 const FIRST = ballotOf(1, 'n1');
 const SECOND = ballotOf(2, 'n2');

@@ -2,10 +2,10 @@
 import { inChunks } from '@dsys/machine-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { type MultiPaxosNode, restoreLog } from '../../src/driver/index.js';
-import { openLogBackup, readLogDisk } from '../../src/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
-import { bytesOf, Cluster } from './running.js';
+import { type MultiPaxosNode, restoreLog } from '../../src/driver/index.ts';
+import { openLogBackup, readLogDisk } from '../../src/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
+import { bytesOf, Cluster } from './running.ts';
 
 let cluster = new Cluster();
 afterEach(async () => {

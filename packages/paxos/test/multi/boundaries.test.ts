@@ -1,24 +1,24 @@
 /** Multi-Paxos rules at their boundaries. Where a state takes many steps to reach, the test edits a copy of one. */
 import { describe, expect, test } from 'vitest';
-import { multiPaxos } from '../../src/index.js';
-import { onPrepare } from '../../src/multi/acceptor.js';
-import { MAX_SLOTS } from '../../src/multi/codec/limits.js';
-import { becomeFollower, isBehind } from '../../src/multi/election/follower.js';
-import { hasCapacity, onLeaderTimeout } from '../../src/multi/election/leader.js';
-import type { Peer } from '../../src/multi/election/leader-state.js';
-import { followTransfer } from '../../src/multi/election/leadership-transfer.js';
-import { campaign, maybeLead, onElectionTimeout, onPromise } from '../../src/multi/election/phase1.js';
-import { type ConfigurationEpoch, checkMembers, type LogMembers } from '../../src/multi/membership/configuration.js';
-import { updateTransportPeers } from '../../src/multi/membership/membership.js';
-import type { Change } from '../../src/multi/membership/membership-change.js';
-import { cancelChange, settleMembers } from '../../src/multi/membership/membership-change.js';
-import { advanceChosen, onAccepted, sendHeartbeats } from '../../src/multi/replication/replication.js';
-import { SlotLog } from '../../src/multi/replication/slot-log.js';
-import { onSnapshotted, takeSnapshot } from '../../src/multi/snapshots/snapshots.js';
-import { cloneState, type LogState, type Outputs } from '../../src/multi/state.js';
-import { onRefused } from '../../src/multi/storage/durability.js';
-import { Harness } from './harness.js';
-import { accepted, ballotOf, commit, led, prepare, promise, receive, sent, THREE, voteOf } from './scripted.js';
+import { multiPaxos } from '../../src/index.ts';
+import { onPrepare } from '../../src/multi/acceptor.ts';
+import { MAX_SLOTS } from '../../src/multi/codec/limits.ts';
+import { becomeFollower, isBehind } from '../../src/multi/election/follower.ts';
+import { hasCapacity, onLeaderTimeout } from '../../src/multi/election/leader.ts';
+import type { Peer } from '../../src/multi/election/leader-state.ts';
+import { followTransfer } from '../../src/multi/election/leadership-transfer.ts';
+import { campaign, maybeLead, onElectionTimeout, onPromise } from '../../src/multi/election/phase1.ts';
+import { type ConfigurationEpoch, checkMembers, type LogMembers } from '../../src/multi/membership/configuration.ts';
+import { updateTransportPeers } from '../../src/multi/membership/membership.ts';
+import type { Change } from '../../src/multi/membership/membership-change.ts';
+import { cancelChange, settleMembers } from '../../src/multi/membership/membership-change.ts';
+import { advanceChosen, onAccepted, sendHeartbeats } from '../../src/multi/replication/replication.ts';
+import { SlotLog } from '../../src/multi/replication/slot-log.ts';
+import { onSnapshotted, takeSnapshot } from '../../src/multi/snapshots/snapshots.ts';
+import { cloneState, type LogState, type Outputs } from '../../src/multi/state.ts';
+import { onRefused } from '../../src/multi/storage/durability.ts';
+import { Harness } from './harness.ts';
+import { accepted, ballotOf, commit, led, prepare, promise, receive, sent, THREE, voteOf } from './scripted.ts';
 
 const copyOf = (harness: Harness, id: string, fields: Partial<LogState> = {}): LogState =>
   Object.assign(cloneState(harness.state(id) as LogState), fields);

@@ -1,8 +1,8 @@
 /** The pauses between campaigns that lead to no chosen slot. */
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Harness } from './harness.js';
-import { bytesOf, Cluster } from './running.js';
+import { Harness } from './harness.ts';
+import { bytesOf, Cluster } from './running.ts';
 
 describe('a candidate that is always defeated', () => {
   /** The harness's election timeout. A node notices the end of a pause at its next timeout. */

@@ -1,7 +1,7 @@
 /** Catch-up of followers for which the leader has stale progress. */
 import { expect, test } from 'vitest';
-import { isBehind } from '../../src/multi/election/follower.js';
-import { Harness } from './harness.js';
+import { isBehind } from '../../src/multi/election/follower.ts';
+import { Harness } from './harness.ts';
 
 /** n1 gets a and b chosen. Then n2 becomes leader, and n3 acknowledges both. */
 function succeeded(): Harness {

@@ -1,9 +1,9 @@
 import { describeFormat, rejectionOf } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
-import { type LogRecord, multiPaxos, paxos } from '../../src/index.js';
-import { decodeRecord, encodeRecords } from '../../src/multi/codec/records.js';
+import { type LogRecord, multiPaxos, paxos } from '../../src/index.ts';
+import { decodeRecord, encodeRecords } from '../../src/multi/codec/records.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
-import { MESSAGES, RECORDS } from './samples.js';
+import { MESSAGES, RECORDS } from './samples.ts';
 
 const GROUP = { cluster: 'frozen', members: [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }] };
 const { encodeMessage, decodeMessage } = multiPaxos(GROUP);

@@ -1,7 +1,7 @@
 /** Recovery from corruption of acknowledged records. */
 import { expect, test } from 'vitest';
-import { type MultiPaxosCore, multiPaxos } from '../../src/index.js';
-import { Harness } from './harness.js';
+import { type MultiPaxosCore, multiPaxos } from '../../src/index.ts';
+import { Harness } from './harness.ts';
 
 /** Leader n1 gets a chosen, and then b with only n2's vote. Then n2 loses all records but the first. */
 function damaged(): Harness {

@@ -1,8 +1,8 @@
 /** The defaults of a bare Multi-Paxos core, compared with the options that `MultiPaxosNode` gives its core. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { coreOptionsOf } from '../../src/driver/size-limits.js';
-import { withDefaults } from '../../src/multi/options.js';
+import { coreOptionsOf } from '../../src/driver/size-limits.ts';
+import { withDefaults } from '../../src/multi/options.ts';
 
 const ofNode = (maxFrameBytes: number, options = {}) =>
   coreOptionsOf({ transport: { maxFrameBytes }, clock: new ManualClock(), ...options });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { diskOf, MAX_INCARNATION, maxSinceOf, partsOf } from '../../src/multi/membership/disk-generation.js';
-import { Harness } from './harness.js';
+import { diskOf, MAX_INCARNATION, maxSinceOf, partsOf } from '../../src/multi/membership/disk-generation.ts';
+import { Harness } from './harness.ts';
 
 test.each([
   [1, 0, 1],

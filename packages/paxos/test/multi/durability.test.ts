@@ -1,8 +1,8 @@
 /** Full disks, snapshots, compaction and restarts of a Multi-Paxos node. */
 import { expect, test } from 'vitest';
-import { readLogDisk } from '../../src/index.js';
-import { isBehind } from '../../src/multi/election/follower.js';
-import type { Harness } from './harness.js';
+import { readLogDisk } from '../../src/index.ts';
+import { isBehind } from '../../src/multi/election/follower.ts';
+import type { Harness } from './harness.ts';
 import {
   accept,
   ballotOf,
@@ -16,7 +16,7 @@ import {
   runFor,
   sent,
   THREE,
-} from './scripted.js';
+} from './scripted.ts';
 
 const FIRST = ballotOf(1, 'n1');
 const SECOND = ballotOf(2, 'n2');

@@ -1,7 +1,7 @@
 /** The rules of phase 1 and of stepping down. */
 import { expect, test } from 'vitest';
-import type { MultiPaxosOptions } from '../../src/index.js';
-import { Harness } from './harness.js';
+import type { MultiPaxosOptions } from '../../src/index.ts';
+import { Harness } from './harness.ts';
 import {
   accept,
   accepted,
@@ -19,7 +19,7 @@ import {
   sent,
   THREE,
   voteOf,
-} from './scripted.js';
+} from './scripted.ts';
 
 /** Returns a cluster in which n2 campaigns in round 9. Its messages are lost. */
 function campaigning(ids = THREE, options: MultiPaxosOptions = {}, harness = led(options, ids)) {

@@ -3,10 +3,10 @@ import { canonicalUnder, explore, worldSystem } from '@dsys/check';
 import { intercept } from '@dsys/core/testing';
 import { readSpace } from '@dsys/scenario-kit/systems';
 import { describe, expect, test } from 'vitest';
-import { logSystem } from '../../sim/multi-cluster.js';
-import { stateOf } from '../../sim/multi-disks.js';
-import { type MultiPaxosCore, type MultiPaxosTypes, multiPaxos } from '../../src/index.js';
-import { BOUNDED } from './exploring.js';
+import { logSystem } from '../../sim/multi-cluster.ts';
+import { stateOf } from '../../sim/multi-disks.ts';
+import { type MultiPaxosCore, type MultiPaxosTypes, multiPaxos } from '../../src/index.ts';
+import { BOUNDED } from './exploring.ts';
 
 function exploreReads(reader: 'n1' | 'n2', readOverlapMs: number | null, protocol = multiPaxos) {
   const space = readSpace({

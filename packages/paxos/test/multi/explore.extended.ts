@@ -1,8 +1,8 @@
 /** Exhaustive model checking of the smallest log. Larger ones are in `explore.long.ts`. */
 import { SafetyViolation } from '@dsys/core';
 import { expect, test } from 'vitest';
-import type { MultiPaxosCore } from '../../src/index.js';
-import { exploreSpace } from './exploring.js';
+import type { MultiPaxosCore } from '../../src/index.ts';
+import { exploreSpace } from './exploring.ts';
 
 test('one leader, three nodes, one command: a slot has one value in every state', () => {
   const { violation, isComplete, states, sometimes } = exploreSpace({ ballots: 1, commands: 1, maxStates: 20_000 });

@@ -1,6 +1,6 @@
 /** Exhaustive model checking of larger logs, with expected state counts. Takes several minutes. */
 import { expect, test } from 'vitest';
-import { exploreSpace } from './exploring.js';
+import { exploreSpace } from './exploring.ts';
 
 const COVERAGE = [
   'two nodes lead, in different ballots',

@@ -8,10 +8,10 @@
 import { type Exploration, explore, worldSystem } from '@dsys/check';
 import type { CoreOf, Protocol } from '@dsys/core';
 import { type Frame, type Monitor, named, type SimAction, World } from '@dsys/sim';
-import { membersSystem } from '../../sim/multi-cluster.js';
-import { stateOf } from '../../sim/multi-disks.js';
-import { slotsAgree } from '../../sim/multi-logs.js';
-import { INITIAL_MEMBERS, type MembersOp, membersAgree } from '../../sim/multi-members.js';
+import { membersSystem } from '../../sim/multi-cluster.ts';
+import { stateOf } from '../../sim/multi-disks.ts';
+import { slotsAgree } from '../../sim/multi-logs.ts';
+import { INITIAL_MEMBERS, type MembersOp, membersAgree } from '../../sim/multi-members.ts';
 import {
   compareBallots,
   type LogMessage,
@@ -19,7 +19,7 @@ import {
   type MultiPaxosCore,
   type MultiPaxosTypes,
   type SlotEntry,
-} from '../../src/index.js';
+} from '../../src/index.ts';
 
 export type LogWorld = World<MultiPaxosTypes, MembersOp>;
 

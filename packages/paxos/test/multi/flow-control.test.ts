@@ -1,8 +1,8 @@
 /** The leader's admission limits, batching, flow control and retransmission. */
 import { expect, test } from 'vitest';
-import { hasCapacity } from '../../src/multi/election/leader.js';
-import type { LogMessage } from '../../src/multi/message.js';
-import { accepted, led, receive, sent } from './scripted.js';
+import { hasCapacity } from '../../src/multi/election/leader.ts';
+import type { LogMessage } from '../../src/multi/message.ts';
+import { accepted, led, receive, sent } from './scripted.ts';
 
 /** Returns the slots of each `accept` that has entries. */
 const slotsOf = (messages: readonly LogMessage[]): number[][] =>

@@ -1,6 +1,6 @@
 /** Behavior of a leader with a full disk. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 test('a leader whose disk stays full steps down for a node with free space', () => {
   const harness = new Harness();

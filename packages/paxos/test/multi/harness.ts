@@ -6,7 +6,7 @@ import {
   type MultiPaxosGroup,
   type MultiPaxosTypes,
   multiPaxos,
-} from '../../src/index.js';
+} from '../../src/index.ts';
 
 const OPTIONS: MultiPaxosCoreOptions = {
   electionTimeoutMs: { min: 300, max: 300 },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { LogMessage } from '../../src/index.js';
-import { Harness } from './harness.js';
+import type { LogMessage } from '../../src/index.ts';
+import { Harness } from './harness.ts';
 
 const OTHERS = ['n1', 'n2'];
 const CONTRADICTED = /The leader n1 lacks the value of slot \d+, which n3 knows to be chosen/;

@@ -1,8 +1,8 @@
 /** For every Multi-Paxos message, the variants that its receiver must ignore or reject. */
 import { bytesOf, duplicate, type Row, snapshotInfo, type Table, testInvalidMessages } from '@dsys/scenario-kit';
-import type { Ballot, LogMessage, MultiPaxosCoreOptions, MultiPaxosTypes } from '../../src/index.js';
-import { otherBallots } from '../ballot-rows.js';
-import { Harness } from './harness.js';
+import type { Ballot, LogMessage, MultiPaxosCoreOptions, MultiPaxosTypes } from '../../src/index.ts';
+import { otherBallots } from '../ballot-rows.ts';
+import { Harness } from './harness.ts';
 
 type Rows = Record<string, Row<LogMessage, Harness>>;
 type Of<Type> = Extract<LogMessage, { type: Type }>;

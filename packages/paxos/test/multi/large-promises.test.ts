@@ -1,6 +1,6 @@
 /** Phase 1 with a page that may take two seconds to arrive. The election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 const RUNNING = ['n2', 'n3', 'n4'];
 

@@ -1,8 +1,8 @@
 /** The leader-down hint. n1 leads, and the election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import type { MultiPaxosOptions } from '../../src/index.js';
-import { leaseFreeBallotOf } from '../../src/multi/election/leader-down.js';
-import { Harness } from './harness.js';
+import type { MultiPaxosOptions } from '../../src/index.ts';
+import { leaseFreeBallotOf } from '../../src/multi/election/leader-down.ts';
+import { Harness } from './harness.ts';
 
 const FOLLOWERS = ['n2', 'n3'];
 

@@ -1,7 +1,7 @@
 /** Lease reads and lease revocation. The election timeout is 300 ms, and a lease lasts 10% less. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
-import { storeProbe } from './scripted.js';
+import { Harness } from './harness.ts';
+import { storeProbe } from './scripted.ts';
 
 /** Elects n1 and grants it a fresh lease. */
 function leased(): Harness {

@@ -1,9 +1,9 @@
 /** Behavior at the size limits. */
 import { expect, test } from 'vitest';
-import type { SlotEntry } from '../../src/index.js';
-import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.js';
-import { hasCapacity } from '../../src/multi/election/leader.js';
-import { Harness } from './harness.js';
+import type { SlotEntry } from '../../src/index.ts';
+import { encodeRecords, RECORD_BYTES } from '../../src/multi/codec/records.ts';
+import { hasCapacity } from '../../src/multi/election/leader.ts';
+import { Harness } from './harness.ts';
 
 test('a record of recovered votes stays within the size limit, even with long node IDs', () => {
   const ballot = { round: 2, incarnation: 1, boot: 1, id: 'n'.repeat(255) };

@@ -2,7 +2,7 @@
  * Bursts of reads. Each read is a separate step, so scanning the queue in every step would block the node for minutes.
  */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 const WAITING = 1_000;
 

@@ -1,6 +1,6 @@
 /** Reconfiguration of running `MultiPaxosNode` clusters. */
 import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster } from './running.js';
+import { bytesOf, Cluster } from './running.ts';
 
 let cluster = new Cluster();
 afterEach(async () => {

@@ -1,6 +1,6 @@
 /** Scripted Multi-Paxos reconfiguration scenarios. Each ID in a title has a mutant in `test/multi/mutants.ts`. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 const OLD = ['n1', 'n2', 'n3'];
 const NEW = ['n4', 'n5', 'n6'];

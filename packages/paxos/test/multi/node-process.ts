@@ -5,8 +5,8 @@
 import { listenForClients } from '@dsys/core/clients';
 import { withSessions } from '@dsys/core/sessions';
 import { asStateMachine, bytesOf, Diary } from '@dsys/machine-kit/diary';
-import { MultiPaxosNode } from '../../src/driver/index.js';
-import { openParts } from '../process-parts.js';
+import { MultiPaxosNode } from '../../src/driver/index.ts';
+import { openParts } from '../process-parts.ts';
 
 const { how, ids, parts, rest } = await openParts('words');
 const diary = new Diary();

@@ -1,9 +1,9 @@
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import type { MultiPaxosNodeOptions } from '../../src/driver/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
-import { bytesOf, Cluster, textOf } from './running.js';
+import type { MultiPaxosNodeOptions } from '../../src/driver/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
+import { bytesOf, Cluster, textOf } from './running.ts';
 
 let cluster = new Cluster();
 afterEach(async () => {

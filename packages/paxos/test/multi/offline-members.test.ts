@@ -1,6 +1,6 @@
 /** A member that is down permanently but is not removed. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 test('a leader retains no slots in memory for a member that has been down for a long time', () => {
   const harness = new Harness(undefined, { snapshotAfterBytes: 2_000, snapshotAfterPercent: 0, keepBytes: 500 });

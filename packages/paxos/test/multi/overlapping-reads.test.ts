@@ -1,7 +1,7 @@
 /** Reads with `readOverlapMs`. The heartbeat interval is 50 ms. */
 import { expect, test } from 'vitest';
-import type { Harness } from './harness.js';
-import { accepted, ballotOf, led, receive, sent } from './scripted.js';
+import type { Harness } from './harness.ts';
+import { accepted, ballotOf, led, receive, sent } from './scripted.ts';
 
 const OVERLAP = { readOverlapMs: 4 };
 

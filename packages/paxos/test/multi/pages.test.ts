@@ -1,6 +1,6 @@
 /** Promises with many pages over slow links. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 // The campaign backoff would also end a duel, so each test checks that the first ballot after n1's succeeds.
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { openClient } from '@dsys/core/clients';
 import { expect, test } from 'vitest';
-import { freeAddresses, IDS, nodeProcesses } from '../processes.js';
+import { freeAddresses, IDS, nodeProcesses } from '../processes.ts';
 
 /** Allows for seven process starts on a busy machine. */
 const LIMIT_MS = 600_000;

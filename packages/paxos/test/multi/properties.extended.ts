@@ -1,7 +1,7 @@
 /** Protocol conformance tests for Multi-Paxos: with frequent snapshots and paged promises, and on a single node. */
 import type { ProtocolUnderTest } from '@dsys/core/testing';
 import { nodeIds, testConformance } from '@dsys/scenario-kit/conformance';
-import { type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../../src/index.js';
+import { type MultiPaxosOptions, type MultiPaxosTypes, multiPaxos } from '../../src/index.ts';
 
 const subject = (options: MultiPaxosOptions, nodeCount = 3): ProtocolUnderTest<MultiPaxosTypes> => ({
   protocol: multiPaxos({ cluster: 'laws', members: nodeIds(nodeCount).map((id) => ({ id })) }),

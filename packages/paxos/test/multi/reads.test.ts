@@ -1,7 +1,7 @@
 /** Linearizable reads: requests for the read index, their timeouts, and the bounds of a lease. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
-import { accept, accepted, ballotOf, led, receive, runFor, sent } from './scripted.js';
+import { Harness } from './harness.ts';
+import { accept, accepted, ballotOf, led, receive, runFor, sent } from './scripted.ts';
 
 const readable = (number: number, index: number) =>
   ({ type: 'readable', ballot: ballotOf(1, 'n1'), incarnation: 1, boot: 1, number, index }) as const;

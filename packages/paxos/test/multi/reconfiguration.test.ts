@@ -1,9 +1,9 @@
 /** The leader's rules for validating, starting and completing a membership change or a leadership transfer. */
 import { expect, test } from 'vitest';
-import { type MultiPaxosOptions, readLogDisk } from '../../src/index.js';
-import { hasCapacity } from '../../src/multi/election/leader.js';
-import { type MemberInput, withEpoch } from '../../src/multi/membership/configuration.js';
-import { Harness } from './harness.js';
+import { type MultiPaxosOptions, readLogDisk } from '../../src/index.ts';
+import { hasCapacity } from '../../src/multi/election/leader.ts';
+import { type MemberInput, withEpoch } from '../../src/multi/membership/configuration.ts';
+import { Harness } from './harness.ts';
 import {
   accept,
   accepted,
@@ -19,7 +19,7 @@ import {
   sent,
   storeProbe,
   THREE,
-} from './scripted.js';
+} from './scripted.ts';
 
 const FOUR = [...THREE, 'n4'];
 

@@ -1,8 +1,8 @@
 /** Removals that could stop the cluster, and a leader that cannot commit. The election timeout is 50 to 150 ms. */
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { Harness } from './harness.js';
-import { bytesOf, Cluster } from './running.js';
+import { Harness } from './harness.ts';
+import { bytesOf, Cluster } from './running.ts';
 
 const DEFAULT_TIMEOUTS = { electionTimeoutMs: undefined, heartbeatMs: undefined };
 

@@ -4,7 +4,7 @@ import { asStateMachine, Diary } from '@dsys/machine-kit/diary';
 import { NodeCluster } from '@dsys/scenario-kit/manual-time';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
-import { MultiPaxosNode, type MultiPaxosNodeOptions } from '../../src/driver/index.js';
+import { MultiPaxosNode, type MultiPaxosNodeOptions } from '../../src/driver/index.ts';
 
 export { bytesOf, textOf } from '@dsys/scenario-kit';
 

@@ -7,9 +7,9 @@ import type {
   LogMessageBody,
   LogRecord,
   SlotEntry,
-} from '../../src/index.js';
-import { encodeChange } from '../../src/multi/codec/members.js';
-import { checkMembers } from '../../src/multi/membership/configuration.js';
+} from '../../src/index.ts';
+import { encodeChange } from '../../src/multi/codec/members.ts';
+import { checkMembers } from '../../src/multi/membership/configuration.ts';
 
 const ballot: Ballot = { round: 300, incarnation: 1, boot: 2, id: 'n1' };
 const higher: Ballot = { round: 301, incarnation: 1, boot: 1, id: 'Zürich' };

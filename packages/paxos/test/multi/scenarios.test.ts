@@ -3,8 +3,8 @@
  */
 import { bytesOf, snapshotInfo } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import type { LogMessage } from '../../src/index.js';
-import { Harness } from './harness.js';
+import type { LogMessage } from '../../src/index.ts';
+import { Harness } from './harness.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const counted = (members: readonly string[], needed: number) => ({ kind: 'counted', members, needed }) as const;

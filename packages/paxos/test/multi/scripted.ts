@@ -1,9 +1,9 @@
 /** Helpers for tests of single Multi-Paxos rules. The election timeout is 300 ms, and the heartbeat interval 50 ms. */
 import { bytesOf, type Filter } from '@dsys/scenario-kit';
-import type { Ballot, LogMessage, MultiPaxosEvent, MultiPaxosOptions } from '../../src/index.js';
-import type { LogMessageBody } from '../../src/multi/message.js';
-import type { SlotEntry } from '../../src/multi/replication/entry.js';
-import { Harness } from './harness.js';
+import type { Ballot, LogMessage, MultiPaxosEvent, MultiPaxosOptions } from '../../src/index.ts';
+import type { LogMessageBody } from '../../src/multi/message.ts';
+import type { SlotEntry } from '../../src/multi/replication/entry.ts';
+import { Harness } from './harness.ts';
 
 export const THREE = ['n1', 'n2', 'n3'];
 export const FIVE = [...THREE, 'n4', 'n5'];

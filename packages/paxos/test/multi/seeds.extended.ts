@@ -1,7 +1,7 @@
 /** A few simulation runs. For more, use `seeds.long.ts` or `npm run sim -- multi-paxos`. */
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { expect, test } from 'vitest';
-import { MULTI } from '../seeds.js';
+import { MULTI } from '../seeds.ts';
 
 test.each(MULTI)('%s: logs agree under fault injection', (_name, system, run) => {
   const brief = { ...run, operations: 150, maxUs: 20_000_000, recoveryUs: 2_000_000 };

@@ -1,5 +1,5 @@
 /** Randomized simulation with many seeds, including the coverage assertions. */
 import { testManySeeds } from '@dsys/scenario-kit/seeds';
-import { MULTI } from '../seeds.js';
+import { MULTI } from '../seeds.ts';
 
 testManySeeds(MULTI, 500);

@@ -1,7 +1,7 @@
 /** Sessions at the limit of their response window. */
 import { withSessions } from '@dsys/core/sessions';
 import { expect, test } from 'vitest';
-import { bytesOf, Cluster, textOf } from './running.js';
+import { bytesOf, Cluster, textOf } from './running.ts';
 
 test('a command rejected by a full session window is applied on retry once earlier commands complete', async () => {
   const words: string[] = [];

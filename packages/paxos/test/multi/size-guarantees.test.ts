@@ -2,7 +2,7 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { bytesOf, Cluster } from './running.js';
+import { bytesOf, Cluster } from './running.ts';
 
 test.each(['a log', 'a snapshot'])('a node that was down catches up from %s larger than a frame', async (source) => {
   const cluster = new Cluster(undefined, memoryNetwork({ maxFrameBytes: 5_000 }));

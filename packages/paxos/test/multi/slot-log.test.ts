@@ -1,7 +1,7 @@
 /** The in-memory log of votes. Each vote here counts as 33 bytes. */
 import { expect, test } from 'vitest';
-import { SlotLog } from '../../src/multi/replication/slot-log.js';
-import { ballotOf, voteOf } from './scripted.js';
+import { SlotLog } from '../../src/multi/replication/slot-log.ts';
+import { ballotOf, voteOf } from './scripted.ts';
 
 const BALLOT = ballotOf(1, 'n1');
 

@@ -1,7 +1,7 @@
 /** Disks that become slow while the cluster runs. The election timeout is 50 to 150 ms. */
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { Cluster } from './running.js';
+import { Cluster } from './running.ts';
 
 /** Starts three nodes whose flushes take the time in `delays`. */
 async function start(options = {}) {

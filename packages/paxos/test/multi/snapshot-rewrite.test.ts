@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 function startedFromSnapshot(): Harness {
   const harness = new Harness();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 test.each([
   [100, 1_000],

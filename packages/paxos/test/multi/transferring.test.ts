@@ -1,6 +1,6 @@
 /** Leadership transfer. The election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import { Harness } from './harness.js';
+import { Harness } from './harness.ts';
 
 /** Leader n1 has a command that n3 has not received. */
 function begun(): Harness {

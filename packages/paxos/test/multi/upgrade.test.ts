@@ -1,6 +1,6 @@
 /** Rolling upgrades of Multi-Paxos. `npm run sim -- multi-paxos-upgrades` tests many more orders. */
 import { expect, test } from 'vitest';
-import { mockLogUpgrade, needsNewer } from '../../src/upgrade-testing.js';
+import { mockLogUpgrade, needsNewer } from '../../src/upgrade-testing.ts';
 
 test('an older release rejects storage written in a newer format with a clear error', () => {
   const of = { cluster: 'c', members: [{ id: 'n1' }] };

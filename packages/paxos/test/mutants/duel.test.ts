@@ -1,6 +1,6 @@
 /** Dueling proposers on links with equal latency. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 const LATENCY_MS = 30;
 /**

@@ -1,6 +1,6 @@
 /** Learning a decision after all nodes that knew it have failed. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 /** Lets these nodes query for the decision a few times, and delivers their messages. */
 function ask(harness: Harness, ids: readonly string[]): void {

@@ -1,7 +1,7 @@
 /** Minimal scripted scenarios for known bugs of Paxos implementations. */
 import { expect, test } from 'vitest';
-import { choose } from '../../src/index.js';
-import { Harness, textOf } from '../harness.js';
+import { choose } from '../../src/index.ts';
+import { Harness, textOf } from '../harness.ts';
 
 const vote = (round: number, value: string) => ({
   ballot: { round, incarnation: round === 0 ? 0 : 1, boot: round === 0 ? 0 : 1, id: round === 0 ? '' : 'n1' },

@@ -5,7 +5,7 @@ import { appendFile, cp, mkdir, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
-import { type ServedCluster, startProcesses } from '../served-processes.js';
+import { type ServedCluster, startProcesses } from '../served-processes.ts';
 
 const NETTY = ['buffer', 'codec', 'common', 'handler', 'resolver', 'transport'].map((name) => `netty-${name}`);
 const JARS = [...NETTY, 'jctools-core', 'bcprov', 'commons-codec', 'slf4j-api', 'slf4j-simple'].map(

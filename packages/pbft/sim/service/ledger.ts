@@ -1,7 +1,7 @@
 /** The simulated application, and the record of what its honest members have computed. */
 import { CommandFailed, NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { FALSE_ERROR, TRUTH } from './liar.js';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { FALSE_ERROR, TRUTH } from './liar.ts';
 
 /**
  * @param locale - The part of a report or an error that differs between honest members. Null for the liar.

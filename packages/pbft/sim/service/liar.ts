@@ -1,9 +1,9 @@
 /** A member that votes correctly, but tells the same lies in its replies and in the snapshots that it serves. */
 import type { Transport } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
-import type { Cluster } from '../../src/cluster.js';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { FAILURE_MARKER } from '../../src/service/replicated/signed-results.js';
+import type { Cluster } from '../../src/cluster.ts';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { FAILURE_MARKER } from '../../src/service/replicated/signed-results.ts';
 
 /** The liar replaces this word wherever a result or an error has it. */
 export const TRUTH = 'honest';

@@ -3,8 +3,8 @@
  * outlasts the time that a cluster gets to settle, by design (docs/decisions/0076-pbft-suspicions-and-vouches.md).
  */
 import type { ServiceClock } from '@dsys/sim';
-import type { PbftCore } from '../../src/core.js';
-import type { PbftMember } from '../../src/service/types.js';
+import type { PbftCore } from '../../src/core.ts';
+import type { PbftMember } from '../../src/service/types.ts';
 
 /** The documented values. They are not imported, so that a longer backoff fails the check. */
 const TIMEOUT_MS = 2_000;

@@ -1,6 +1,6 @@
 /** Replaces Ed25519 in this process, because it would take nine tenths of a simulation's time. */
-import { PublicKey, SigningKey } from '../../src/keys/index.js';
-import { symbolic } from '../symbolic.js';
+import { PublicKey, SigningKey } from '../../src/keys/index.ts';
+import { symbolic } from '../symbolic.ts';
 
 const parse = PublicKey.from;
 const { sign } = SigningKey.prototype;

@@ -2,8 +2,8 @@
  * Builds and validates certificates. The authenticator has already verified the signatures. These functions count
  * distinct cluster members, not list entries, so that a repeated signature cannot form a quorum.
  */
-import { type Cluster, primaryOf } from '../cluster.js';
-import type { Certificate, Signature, StableCheckpoint, Vote, Vouch } from '../message.js';
+import { type Cluster, primaryOf } from '../cluster.ts';
+import type { Certificate, Signature, StableCheckpoint, Vote, Vouch } from '../message.ts';
 
 /** Whether a quorum of distinct replicas has signed. */
 export function isQuorum({ ids, quorum }: Cluster, signatures: readonly Pick<Signature, 'replica'>[]): boolean {

@@ -6,12 +6,12 @@
  * valid signatures, and replicas that hold different ones must still agree.
  */
 import { hexToBytes } from '@noble/hashes/utils.js';
-import type { Cluster } from '../cluster.js';
-import { DIGEST_BYTES } from '../codec/limits.js';
-import { isReconfiguration, type Request } from '../message.js';
-import { isSmall, ObjectCache } from './object-cache.js';
-import { sha256Text } from './sha256.js';
-import { reconfigurationText, requestText } from './statement.js';
+import type { Cluster } from '../cluster.ts';
+import { DIGEST_BYTES } from '../codec/limits.ts';
+import { isReconfiguration, type Request } from '../message.ts';
+import { isSmall, ObjectCache } from './object-cache.ts';
+import { sha256Text } from './sha256.ts';
+import { reconfigurationText, requestText } from './statement.ts';
 
 /** Digests are cached by object identity, because requests and batches are immutable. */
 const REQUEST_DIGESTS = /* @__PURE__ */ new WeakMap<Request, string>();

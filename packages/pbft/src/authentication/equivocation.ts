@@ -1,7 +1,7 @@
 /** Detects equivocation as votes arrive. It only informs the operator: safety does not depend on it. */
-import type { PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
-import { contradict, type EquivocationProof, type Statement } from './evidence.js';
+import type { PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { contradict, type EquivocationProof, type Statement } from './evidence.ts';
 
 /** Reports equivocation, once per replica, if two of its votes conflict. */
 export function reportEquivocation(s: PbftState, first: Statement, second: Statement, out: Outputs): void {

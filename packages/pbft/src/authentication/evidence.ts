@@ -11,8 +11,8 @@
  */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { type Cluster, mustBeCluster, primaryOf } from '../cluster.js';
-import { decodeMessage, encodeMessage } from '../codec/messages.js';
+import { type Cluster, mustBeCluster, primaryOf } from '../cluster.ts';
+import { decodeMessage, encodeMessage } from '../codec/messages.ts';
 import {
   type Certificate,
   isSigned,
@@ -21,10 +21,10 @@ import {
   type Signature,
   type ViewChange,
   type Vote,
-} from '../message.js';
-import type { PbftState } from '../state.js';
-import type { SignedPayload } from './signing.js';
-import { checkpointText, viewChangeText, voteText } from './statement.js';
+} from '../message.ts';
+import type { PbftState } from '../state.ts';
+import type { SignedPayload } from './signing.ts';
+import { checkpointText, viewChangeText, voteText } from './statement.ts';
 
 /** A vote, checkpoint or view change that a replica has signed, as plain data. */
 export type Statement =

@@ -11,9 +11,9 @@
 import { DecodeError, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { hexToBytes } from '@noble/hashes/utils.js';
-import { continuesBundle } from '../bundles/bundle.js';
-import { type Cluster, mustBeCluster, primaryOf } from '../cluster.js';
-import { decodeMessage, encodeMessage, messageIn } from '../codec/messages.js';
+import { continuesBundle } from '../bundles/bundle.ts';
+import { type Cluster, mustBeCluster, primaryOf } from '../cluster.ts';
+import { decodeMessage, encodeMessage, messageIn } from '../codec/messages.ts';
 import {
   type Certificate,
   type Checkpoint,
@@ -28,12 +28,12 @@ import {
   type ViewChange,
   type Vote,
   type Vouch,
-} from '../message.js';
-import { consentsIn, isUpgrade, versionIn } from '../reconfiguration/format-upgrade.js';
-import { approvedChangeIn } from '../reconfiguration/request.js';
-import type { Transition } from '../reconfiguration/types.js';
-import { vouchedIn } from './certificates.js';
-import { requestDigest } from './digest.js';
+} from '../message.ts';
+import { consentsIn, isUpgrade, versionIn } from '../reconfiguration/format-upgrade.ts';
+import { approvedChangeIn } from '../reconfiguration/request.ts';
+import type { Transition } from '../reconfiguration/types.ts';
+import { vouchedIn } from './certificates.ts';
+import { requestDigest } from './digest.ts';
 import {
   approvalText,
   bundleText,
@@ -46,7 +46,7 @@ import {
   viewChangeText,
   voteText,
   vouchText,
-} from './statement.js';
+} from './statement.ts';
 
 /** A signature to verify, with its claimed signer and payload. */
 export interface SignedPayload {

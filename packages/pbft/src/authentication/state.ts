@@ -1,5 +1,5 @@
 /** The state for keys and proofs of equivocation. */
-import type { NewView } from '../message.js';
+import type { NewView } from '../message.ts';
 
 /**
  * The fields that `authentication/` adds to the state.

@@ -34,13 +34,13 @@ import {
   writeVarint,
   wrongType,
 } from '@dsys/codec';
-import { type Cluster, mustBeCluster } from '../cluster.js';
-import { writeDigest } from '../codec/fields.js';
-import { DIGEST_BYTES, VERSION } from '../codec/limits.js';
-import { CHANGE, CHECKPOINT_ID } from '../codec/reconfiguration.js';
-import type { Checkpoint, NewView, Request, Suspicion, ViewChange, Vote, Vouch } from '../message.js';
-import type { CheckedChange, CheckpointId } from '../reconfiguration/types.js';
-import { sha256Bytes } from './sha256.js';
+import { type Cluster, mustBeCluster } from '../cluster.ts';
+import { writeDigest } from '../codec/fields.ts';
+import { DIGEST_BYTES, VERSION } from '../codec/limits.ts';
+import { CHANGE, CHECKPOINT_ID } from '../codec/reconfiguration.ts';
+import type { Checkpoint, NewView, Request, Suspicion, ViewChange, Vote, Vouch } from '../message.ts';
+import type { CheckedChange, CheckpointId } from '../reconfiguration/types.ts';
+import { sha256Bytes } from './sha256.ts';
 
 const DOMAIN = 'dsys-pbft';
 

@@ -11,8 +11,8 @@
  *
  * `docs/decisions/0083-pbft-request-bundles.md` has the reasons.
  */
-import { DIGEST_BYTES } from '../codec/limits.js';
-import { type Request, UNSIGNED } from '../message.js';
+import { DIGEST_BYTES } from '../codec/limits.ts';
+import { type Request, UNSIGNED } from '../message.ts';
 
 export const isBundled = ({ bundle }: Request): boolean => bundle !== undefined;
 

@@ -4,10 +4,10 @@
  * Byzantine replicas that confirm and then withhold their votes. A replica that never confirms costs only speed: clients
  * then sign each request.
  */
-import type { Request } from '../message.js';
-import type { PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
-import { withoutBundles } from './bundle.js';
+import type { Request } from '../message.ts';
+import type { PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { withoutBundles } from './bundle.ts';
 
 /** Number of STATUS messages that a peer may send without confirming again. */
 const MAX_UNCONFIRMED = 8;

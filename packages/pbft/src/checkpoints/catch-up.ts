@@ -7,20 +7,20 @@
  */
 
 import type { NodeId } from '@dsys/transport';
-import { isQuorum } from '../authentication/certificates.js';
-import { batchDigest } from '../authentication/digest.js';
-import { bytesOf } from '../bundles/bundle.js';
-import { readableBy } from '../bundles/support.js';
-import type { Certificate, PbftMessage, Request } from '../message.js';
-import { addBody, bodyOf, bounded } from '../ordering/batches.js';
-import { sendVouchedProposal } from '../ordering/forwarding.js';
-import { advance, decide, sendProposal } from '../ordering/normal-case.js';
-import { isPrimary, lowWatermark, type PbftState, peersOf, type Slot, slotAt } from '../state.js';
-import { maybeWriteProposal } from '../storage/durability.js';
-import type { Outputs } from '../types.js';
-import { resendTimeout, verificationSlowdown } from '../view-change/timeouts.js';
-import { retryCheckpoint, servedCheckpoint } from './checkpoints.js';
-import { releaseIdleSnapshots, watchTransfer } from './state-transfer.js';
+import { isQuorum } from '../authentication/certificates.ts';
+import { batchDigest } from '../authentication/digest.ts';
+import { bytesOf } from '../bundles/bundle.ts';
+import { readableBy } from '../bundles/support.ts';
+import type { Certificate, PbftMessage, Request } from '../message.ts';
+import { addBody, bodyOf, bounded } from '../ordering/batches.ts';
+import { sendVouchedProposal } from '../ordering/forwarding.ts';
+import { advance, decide, sendProposal } from '../ordering/normal-case.ts';
+import { isPrimary, lowWatermark, type PbftState, peersOf, type Slot, slotAt } from '../state.ts';
+import { maybeWriteProposal } from '../storage/durability.ts';
+import type { Outputs } from '../types.ts';
+import { resendTimeout, verificationSlowdown } from '../view-change/timeouts.ts';
+import { retryCheckpoint, servedCheckpoint } from './checkpoints.ts';
+import { releaseIdleSnapshots, watchTransfer } from './state-transfer.ts';
 
 /** Maximum number of slots, and bytes of operations, in the response to one STATUS. */
 const RESPONSE_SLOTS = 16;

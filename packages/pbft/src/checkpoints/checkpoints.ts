@@ -7,13 +7,13 @@
 import { BrandedError } from '@dsys/codec';
 import { type Digest, sha256, snapshotName } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
-import { isStable } from '../authentication/certificates.js';
-import { sha256Text } from '../authentication/sha256.js';
-import { type Checkpoint, type StableCheckpoint, UNSIGNED } from '../message.js';
-import { endOf } from '../ordering/slots.js';
-import { lowWatermark, type PbftState, peersOf } from '../state.js';
-import type { Outputs, PbftEvent } from '../types.js';
-import type { LocalSnapshot } from './state.js';
+import { isStable } from '../authentication/certificates.ts';
+import { sha256Text } from '../authentication/sha256.ts';
+import { type Checkpoint, type StableCheckpoint, UNSIGNED } from '../message.ts';
+import { endOf } from '../ordering/slots.ts';
+import { lowWatermark, type PbftState, peersOf } from '../state.ts';
+import type { Outputs, PbftEvent } from '../types.ts';
+import type { LocalSnapshot } from './state.ts';
 
 /** Size of the chunks in which snapshots are read and transferred. */
 export const CHUNK_BYTES: number = 256 << 10;

@@ -8,14 +8,14 @@
  * other payload is at most half of the view change timeout.
  */
 import type { NodeId } from '@dsys/transport';
-import { requestDigest } from '../authentication/digest.js';
-import { sizeOf } from '../codec/messages.js';
-import type { PbftMessage } from '../message.js';
-import { bodyOf } from '../ordering/batches.js';
-import { slowTransferMs } from '../slow-link.js';
-import type { PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
-import { transferPause, viewChangeTimeout } from '../view-change/timeouts.js';
+import { requestDigest } from '../authentication/digest.ts';
+import { sizeOf } from '../codec/messages.ts';
+import type { PbftMessage } from '../message.ts';
+import { bodyOf } from '../ordering/batches.ts';
+import { slowTransferMs } from '../slow-link.ts';
+import type { PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { transferPause, viewChangeTimeout } from '../view-change/timeouts.ts';
 
 /** Smaller payloads are not paced. */
 export const MIN_PACED_BYTES = 1_024;

@@ -3,11 +3,11 @@
  * primary to fill the remaining slots with empty batches.
  */
 
-import { EMPTY_BATCH, EMPTY_DIGEST } from '../authentication/digest.js';
-import { proposeBatch } from '../ordering/normal-case.js';
-import { canFillSlot, primaryIdOf } from '../ordering/requests.js';
-import { isPrimary, mayVote, type PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
+import { EMPTY_BATCH, EMPTY_DIGEST } from '../authentication/digest.ts';
+import { proposeBatch } from '../ordering/normal-case.ts';
+import { canFillSlot, primaryIdOf } from '../ordering/requests.ts';
+import { isPrimary, mayVote, type PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
 
 /** Minimum number of `resendMs` intervals between two paddings, so that a Byzantine replica cannot cause many. */
 const PAUSE_INTERVALS = 32;

@@ -14,15 +14,15 @@
 import { assert } from '@dsys/codec';
 import { abortReceiving, chunkWritten, receiveChunk, sha256, snapshotName } from '@dsys/core/snapshots';
 import type { SnapshotInfo } from '@dsys/wal';
-import { isStable } from '../authentication/certificates.js';
-import type { PbftMessage, StableCheckpoint } from '../message.js';
-import { forgetAll } from '../ordering/requests.js';
-import { endOf } from '../ordering/slots.js';
-import { slowTransferMs } from '../slow-link.js';
-import type { PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
-import { adoptStable, CHUNK_BYTES, discardOldSlots, servedCheckpoint } from './checkpoints.js';
-import type { BaseSnapshot } from './state.js';
+import { isStable } from '../authentication/certificates.ts';
+import type { PbftMessage, StableCheckpoint } from '../message.ts';
+import { forgetAll } from '../ordering/requests.ts';
+import { endOf } from '../ordering/slots.ts';
+import { slowTransferMs } from '../slow-link.ts';
+import type { PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { adoptStable, CHUNK_BYTES, discardOldSlots, servedCheckpoint } from './checkpoints.ts';
+import type { BaseSnapshot } from './state.ts';
 
 const TERM = 1;
 /** Number of `resendMs` intervals without a chunk after which the next replica is tried. */

@@ -1,7 +1,7 @@
 /** The state for snapshots, state transfer and retransmission. */
 import type { Digest, Receiver } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import type { StableCheckpoint } from '../message.js';
+import type { StableCheckpoint } from '../message.ts';
 
 /**
  * The fields that `checkpoints/` adds to the state.

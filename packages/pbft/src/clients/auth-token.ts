@@ -5,8 +5,8 @@
 import { ByteWriter, writeFixedBytes, writeString, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
-import { type PublicKey, SIGNATURE_BYTES, SigningKey } from '../keys/index.js';
+import { type Cluster, checkCluster, type PbftCluster } from '../cluster.ts';
+import { type PublicKey, SIGNATURE_BYTES, SigningKey } from '../keys/index.ts';
 
 /** A client's name and authentication token, in the form that `openWebSocket` accepts. */
 export interface ClientCredentials {

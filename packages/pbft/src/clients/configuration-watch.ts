@@ -3,12 +3,12 @@
  * ends its epoch. A transition proves itself, so one honest replica is enough.
  */
 import type { NodeId, RequestReply } from '@dsys/transport';
-import type { Cluster } from '../cluster.js';
-import { decodeAs, TRANSITION } from '../codec/reconfiguration.js';
-import { checkHistory, isValidTransition } from '../keys/history.js';
-import { nextCluster } from '../reconfiguration/change.js';
-import type { Transition } from '../reconfiguration/types.js';
-import { decodeReply, encodeWatch } from './wire-format.js';
+import type { Cluster } from '../cluster.ts';
+import { decodeAs, TRANSITION } from '../codec/reconfiguration.ts';
+import { checkHistory, isValidTransition } from '../keys/history.ts';
+import { nextCluster } from '../reconfiguration/change.ts';
+import type { Transition } from '../reconfiguration/types.ts';
+import { decodeReply, encodeWatch } from './wire-format.ts';
 
 /** A client's verified history, and the configuration that it leads to. */
 export class ConfigurationWatch {

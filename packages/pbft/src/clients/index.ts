@@ -5,6 +5,6 @@
  * @module
  */
 export type { ProposeResult, RequestOptions } from '@dsys/core/clients';
-export type { Approval, ReconfigureResult, Transition } from '../reconfiguration/types.js';
-export { type ClientCredentials, clientCredentials } from './auth-token.js';
-export { PbftClient, type PbftClientOptions } from './client.js';
+export type { Approval, ReconfigureResult, Transition } from '../reconfiguration/types.ts';
+export { type ClientCredentials, clientCredentials } from './auth-token.ts';
+export { PbftClient, type PbftClientOptions } from './client.ts';

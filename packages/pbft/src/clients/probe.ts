@@ -3,8 +3,8 @@
  * 0. Replicas order it like any other request, but never execute it, and reply `passed-over` with the last timestamp.
  */
 import { isDecodeError } from '@dsys/codec';
-import { decodeOutcome } from '../reply-cache/results.js';
-import type { Reply } from './wire-format.js';
+import { decodeOutcome } from '../reply-cache/results.ts';
+import type { Reply } from './wire-format.ts';
 
 export const PROBE_TIMESTAMP = 0;
 

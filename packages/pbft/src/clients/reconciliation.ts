@@ -5,9 +5,9 @@
  * cause a disagreement by itself. Waiting for more could take for ever, because f replicas may be down.
  */
 import { isDecodeError } from '@dsys/codec';
-import type { Cluster } from '../cluster.js';
-import { decodeOutcome, encodeOutcome } from '../reply-cache/results.js';
-import type { Reply } from './wire-format.js';
+import type { Cluster } from '../cluster.ts';
+import { decodeOutcome, encodeOutcome } from '../reply-cache/results.ts';
+import type { Reply } from './wire-format.ts';
 
 /**
  * The rules by which a client compares the results of a service.

@@ -2,7 +2,7 @@
  * A client accepts a result once `f + 1` replicas agree on it, because at least one of them is honest (PBFT §4.1).
  * Unlike in the paper, replies are not signed, so the transport must authenticate each replica, as TLS does.
  */
-import type { Reply } from './wire-format.js';
+import type { Reply } from './wire-format.ts';
 
 /** Collects each replica's latest reply to one request. Replicas are identified by their public keys. */
 export class Tally {

@@ -8,7 +8,7 @@
  * Replicas cache the results of a client's most recent requests only. Timestamps in flight therefore stay close
  * together, so that the client's own requests do not evict a result that it is still waiting for.
  */
-import type { RequestOutcome } from '../reply-cache/results.js';
+import type { RequestOutcome } from '../reply-cache/results.ts';
 
 const PER_MS = 2_048;
 

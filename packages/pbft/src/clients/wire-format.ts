@@ -28,7 +28,7 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { MAX_BUNDLE_REQUESTS } from '../codec/limits.js';
+import { MAX_BUNDLE_REQUESTS } from '../codec/limits.ts';
 
 /** One replica's reply. `view` is a hint that identifies the primary; a Byzantine replica can send any value. */
 export type Reply =

@@ -15,14 +15,14 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { requestDigest } from '../authentication/digest.js';
-import { sha256Text } from '../authentication/sha256.js';
-import { bundleText, requestText } from '../authentication/statement.js';
-import type { Cluster } from '../cluster.js';
-import type { Request } from '../message.js';
-import { checkBundleClient, readOperation, SIGNATURE } from './fields.js';
-import { BUNDLE_VERSION, MAX_BUNDLE_REQUESTS, MAX_CLIENT_BYTES, MAX_REQUEST_BYTES } from './limits.js';
-import { decodeRequest } from './messages.js';
+import { requestDigest } from '../authentication/digest.ts';
+import { sha256Text } from '../authentication/sha256.ts';
+import { bundleText, requestText } from '../authentication/statement.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Request } from '../message.ts';
+import { checkBundleClient, readOperation, SIGNATURE } from './fields.ts';
+import { BUNDLE_VERSION, MAX_BUNDLE_REQUESTS, MAX_CLIENT_BYTES, MAX_REQUEST_BYTES } from './limits.ts';
+import { decodeRequest } from './messages.ts';
 
 /** A request of a bundle before it is signed. */
 export type Bundled = Pick<Request, 'timestamp' | 'operation'>;

@@ -9,11 +9,11 @@
  */
 import { type ByteReader, type ByteWriter, readU8, writeU8 } from '@dsys/codec';
 import type * as f from '@dsys/codec/schema';
-import { isBundled } from '../bundles/bundle.js';
-import { type InEpoch, isReconfiguration, type Request } from '../message.js';
-import { isUpgrade, versionIn } from '../reconfiguration/format-upgrade.js';
-import { BUNDLE_VERSION } from './limits.js';
-import { EPOCH } from './reconfiguration.js';
+import { isBundled } from '../bundles/bundle.ts';
+import { type InEpoch, isReconfiguration, type Request } from '../message.ts';
+import { isUpgrade, versionIn } from '../reconfiguration/format-upgrade.ts';
+import { BUNDLE_VERSION } from './limits.ts';
+import { EPOCH } from './reconfiguration.ts';
 
 const PREFIX_KIND = 255;
 

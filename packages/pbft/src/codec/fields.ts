@@ -25,7 +25,7 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import { continuesBundle } from '../bundles/bundle.js';
+import { continuesBundle } from '../bundles/bundle.ts';
 import type {
   Certificate,
   Checkpoint,
@@ -38,7 +38,7 @@ import type {
   ViewChange,
   Vote,
   Vouch,
-} from '../message.js';
+} from '../message.ts';
 import {
   BUNDLE_VERSION,
   DIGEST_BYTES,
@@ -52,7 +52,7 @@ import {
   MAX_VIEW,
   MAX_WINDOW_SLOTS,
   SIGNATURE_BYTES,
-} from './limits.js';
+} from './limits.ts';
 
 /** 32 bytes. */
 export function writeDigest(writer: ByteWriter, digest: string): void {

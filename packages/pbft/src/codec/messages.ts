@@ -8,10 +8,10 @@
  */
 import { ByteReader, isUint8Array, readU32, writerPool, writeU32, wrongType } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { isSmall, ObjectCache, placeOf } from '../authentication/object-cache.js';
-import type { Cluster } from '../cluster.js';
-import type { InEpoch, NewView, PbftMessage, Request, ViewChange } from '../message.js';
-import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.js';
+import { isSmall, ObjectCache, placeOf } from '../authentication/object-cache.ts';
+import type { Cluster } from '../cluster.ts';
+import type { InEpoch, NewView, PbftMessage, Request, ViewChange } from '../message.ts';
+import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.ts';
 import {
   BATCH,
   CERTIFICATE,
@@ -27,9 +27,9 @@ import {
   VIEW_CHANGE,
   VOTE,
   VOUCHES,
-} from './fields.js';
-import { MAX_CHUNK_BYTES, MESSAGE_VERSION, VERSION } from './limits.js';
-import { CHANGE, TRANSITION } from './reconfiguration.js';
+} from './fields.ts';
+import { MAX_CHUNK_BYTES, MESSAGE_VERSION, VERSION } from './limits.ts';
+import { CHANGE, TRANSITION } from './reconfiguration.ts';
 
 const KINDS: Parameters<typeof f.kinds<PbftMessage, InEpoch>>[1] = {
   requests: { kind: 1, fields: { requests: BATCH } },

@@ -3,9 +3,9 @@ import { ByteReader, ByteWriter, readFixedBytes, writeFixedBytes } from '@dsys/c
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import type { CheckedChange, CheckpointId, Transition } from '../reconfiguration/types.js';
-import { DIGEST, SEQUENCE } from './fields.js';
-import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES, MAX_EPOCH, MAX_REPLICAS, SIGNATURE_BYTES } from './limits.js';
+import type { CheckedChange, CheckpointId, Transition } from '../reconfiguration/types.ts';
+import { DIGEST, SEQUENCE } from './fields.ts';
+import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES, MAX_EPOCH, MAX_REPLICAS, SIGNATURE_BYTES } from './limits.ts';
 
 const hex = (byteCount: number): f.Plain<string> => ({
   write: (writer, text) => writeFixedBytes(writer, hexToBytes(text), byteCount),

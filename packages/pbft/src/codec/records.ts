@@ -3,12 +3,12 @@
 import { ByteReader, writerPool } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import type { InEpoch } from '../message.js';
-import type { PbftRecord } from '../storage/record.js';
-import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.js';
-import { BATCH, CERTIFICATE, CHECKSUM, NEW_VIEW, STABLE, VIEW, VOTE } from './fields.js';
-import { RECORD_VERSION, RECORDED_VERSION } from './limits.js';
-import { CHECKPOINT_ID, TRANSITION } from './reconfiguration.js';
+import type { InEpoch } from '../message.ts';
+import type { PbftRecord } from '../storage/record.ts';
+import { readWithEpoch, versionOfContents, writeWithEpoch } from './epoch-prefix.ts';
+import { BATCH, CERTIFICATE, CHECKSUM, NEW_VIEW, STABLE, VIEW, VOTE } from './fields.ts';
+import { RECORD_VERSION, RECORDED_VERSION } from './limits.ts';
+import { CHECKPOINT_ID, TRANSITION } from './reconfiguration.ts';
 
 const MARK_BYTES = 32;
 const SNAPSHOT_NAME = f.string(256);

@@ -14,7 +14,7 @@
  *
  * `docs/decisions/0093-pbft-admission-control.md` has the reasons.
  */
-import type { Request } from '../message.js';
+import type { Request } from '../message.ts';
 
 /** Work is counted in bundled requests. A call's signature and messages cost about as much as eight of them. */
 const WORK_PER_CALL = 8;

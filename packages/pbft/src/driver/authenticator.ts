@@ -6,15 +6,15 @@
  */
 import type { FrameAuthenticator } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { EMPTY_DIGEST } from '../authentication/digest.js';
-import { sha256Text } from '../authentication/sha256.js';
-import { signaturesIn, signFrame } from '../authentication/signing.js';
-import type { Cluster } from '../cluster.js';
-import { decodeMessage, encodeMessage } from '../codec/messages.js';
-import type { SigningKey } from '../keys/index.js';
-import type { LateVotes } from './late-votes.js';
-import { Recent } from './recent.js';
-import type { SignatureCache } from './signature-cache.js';
+import { EMPTY_DIGEST } from '../authentication/digest.ts';
+import { sha256Text } from '../authentication/sha256.ts';
+import { signaturesIn, signFrame } from '../authentication/signing.ts';
+import type { Cluster } from '../cluster.ts';
+import { decodeMessage, encodeMessage } from '../codec/messages.ts';
+import type { SigningKey } from '../keys/index.ts';
+import type { LateVotes } from './late-votes.ts';
+import { Recent } from './recent.ts';
+import type { SignatureCache } from './signature-cache.ts';
 
 interface Parts {
   readonly cluster: Cluster;

@@ -18,17 +18,17 @@ import {
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { isStable } from '../authentication/certificates.js';
-import { checkpointText } from '../authentication/statement.js';
-import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
-import { CHECKSUM, STABLE } from '../codec/fields.js';
-import { MAX_CLUSTER_BYTES, MAX_EPOCH } from '../codec/limits.js';
-import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.js';
-import { encodeRecords } from '../codec/records.js';
-import { checkHistory, InvalidHistory, isSignedBy } from '../keys/history.js';
-import type { StableCheckpoint } from '../message.js';
-import { endOf } from '../ordering/slots.js';
-import type { CheckpointId, Transition } from '../reconfiguration/types.js';
+import { isStable } from '../authentication/certificates.ts';
+import { checkpointText } from '../authentication/statement.ts';
+import { type Cluster, checkCluster, type PbftCluster } from '../cluster.ts';
+import { CHECKSUM, STABLE } from '../codec/fields.ts';
+import { MAX_CLUSTER_BYTES, MAX_EPOCH } from '../codec/limits.ts';
+import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.ts';
+import { encodeRecords } from '../codec/records.ts';
+import { checkHistory, InvalidHistory, isSignedBy } from '../keys/history.ts';
+import type { StableCheckpoint } from '../message.ts';
+import { endOf } from '../ordering/slots.ts';
+import type { CheckpointId, Transition } from '../reconfiguration/types.ts';
 
 /** A backup is corrupted or forged, or belongs to another cluster. */
 export class WrongBackup extends BrandedError {

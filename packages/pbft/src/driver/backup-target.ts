@@ -9,8 +9,8 @@
  * matters only if the rest of that quorum lags.
  */
 import type { NodeId } from '@dsys/transport';
-import type { PbftMessage } from '../message.js';
-import { lowWatermark, type PbftState } from '../state.js';
+import type { PbftMessage } from '../message.ts';
+import { lowWatermark, type PbftState } from '../state.ts';
 
 /** The positions of the replicas in one view. */
 export class BackupTarget {

@@ -4,15 +4,15 @@
  */
 import { backUpLog, type CallOptions, type Clock, type Driver, systemClock } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
-import { checkpointText } from '../authentication/statement.js';
-import { servedCheckpoint } from '../checkpoints/checkpoints.js';
-import type { PbftCore } from '../core.js';
-import { isSigned } from '../message.js';
-import type { CheckpointId } from '../reconfiguration/types.js';
-import type { PbftTypes } from '../types.js';
-import { encodeBackupHead, snapshotOf } from './backup-file.js';
-import { BackupTarget } from './backup-target.js';
-import type { EpochAuthenticator } from './epoch-authenticator.js';
+import { checkpointText } from '../authentication/statement.ts';
+import { servedCheckpoint } from '../checkpoints/checkpoints.ts';
+import type { PbftCore } from '../core.ts';
+import { isSigned } from '../message.ts';
+import type { CheckpointId } from '../reconfiguration/types.ts';
+import type { PbftTypes } from '../types.ts';
+import { encodeBackupHead, snapshotOf } from './backup-file.ts';
+import { BackupTarget } from './backup-target.ts';
+import type { EpochAuthenticator } from './epoch-authenticator.ts';
 
 /** A backup that is ready to read, or the reason why there is none. */
 export type BackupResult =

@@ -1,7 +1,7 @@
 /** Looks up the public keys of authorized clients. */
 import { wrongType } from '@dsys/codec';
-import type { Cluster } from '../cluster.js';
-import { PublicKey } from '../keys/index.js';
+import type { Cluster } from '../cluster.ts';
+import { PublicKey } from '../keys/index.ts';
 
 /**
  * The authorized clients: either a list of public keys, each 64 hexadecimal digits, or a function that maps a client

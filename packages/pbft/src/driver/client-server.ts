@@ -4,16 +4,16 @@
  */
 import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachable, wrongType } from '@dsys/codec';
 import { type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
-import { requestDigest } from '../authentication/digest.js';
-import { PROBE_TIMESTAMP } from '../clients/probe.js';
-import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.js';
-import type { Cluster } from '../cluster.js';
-import { decodeRequests } from '../codec/bundles.js';
-import { encodeAs, TRANSITION } from '../codec/reconfiguration.js';
-import { isReconfiguration, type Request } from '../message.js';
-import type { BundleApplied } from '../ordering/callers.js';
-import { LargeResults } from './large-results.js';
-import type { PbftNode, RequestResult } from './pbft-node.js';
+import { requestDigest } from '../authentication/digest.ts';
+import { PROBE_TIMESTAMP } from '../clients/probe.ts';
+import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.ts';
+import type { Cluster } from '../cluster.ts';
+import { decodeRequests } from '../codec/bundles.ts';
+import { encodeAs, TRANSITION } from '../codec/reconfiguration.ts';
+import { isReconfiguration, type Request } from '../message.ts';
+import type { BundleApplied } from '../ordering/callers.ts';
+import { LargeResults } from './large-results.ts';
+import type { PbftNode, RequestResult } from './pbft-node.ts';
 
 /** Options of {@link serveClients}. */
 export interface ServeClientsOptions {

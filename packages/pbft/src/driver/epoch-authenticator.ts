@@ -1,16 +1,16 @@
 /** Keeps signing and verification in step with the core's epoch. */
 import type { FrameAuthenticator } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import type { Cluster } from '../cluster.js';
-import { decodeMessage } from '../codec/messages.js';
-import type { SigningKey } from '../keys/index.js';
-import type { PbftMessage } from '../message.js';
-import { lowWatermark, type PbftState } from '../state.js';
-import { PbftAuthenticator } from './authenticator.js';
-import type { ClientKeys } from './client-keys.js';
-import { LateVotes } from './late-votes.js';
-import { SignatureCache } from './signature-cache.js';
-import type { Verifiers } from './verifiers.js';
+import type { Cluster } from '../cluster.ts';
+import { decodeMessage } from '../codec/messages.ts';
+import type { SigningKey } from '../keys/index.ts';
+import type { PbftMessage } from '../message.ts';
+import { lowWatermark, type PbftState } from '../state.ts';
+import { PbftAuthenticator } from './authenticator.ts';
+import type { ClientKeys } from './client-keys.ts';
+import { LateVotes } from './late-votes.ts';
+import { SignatureCache } from './signature-cache.ts';
+import type { Verifiers } from './verifiers.ts';
 
 interface Parts {
   readonly id: NodeId;

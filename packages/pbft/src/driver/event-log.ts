@@ -1,7 +1,7 @@
 /** Log lines for the protocol events that an operator must know about. */
 import type { Log } from '@dsys/core/driver';
-import { lowWatermark, type PbftState } from '../state.js';
-import type { PbftEvent } from '../types.js';
+import { lowWatermark, type PbftState } from '../state.ts';
+import type { PbftEvent } from '../types.ts';
 
 export const DIVERGENCE_REMEDY =
   'make the state machine deterministic and the same on all replicas, and restart them on their existing storage';

@@ -1,12 +1,12 @@
 /** Status and health of a replica. */
 import type { DriverStatus, Health, HealthReason } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import { divergenceOf } from '../checkpoints/checkpoints.js';
-import { primaryOf } from '../cluster.js';
-import type { PbftCore } from '../core.js';
-import { isMember } from '../reconfiguration/epoch-change.js';
-import { lowWatermark } from '../state.js';
-import { DIVERGENCE_REMEDY } from './event-log.js';
+import { divergenceOf } from '../checkpoints/checkpoints.ts';
+import { primaryOf } from '../cluster.ts';
+import type { PbftCore } from '../core.ts';
+import { isMember } from '../reconfiguration/epoch-change.ts';
+import { lowWatermark } from '../state.ts';
+import { DIVERGENCE_REMEDY } from './event-log.ts';
 
 /** The current status of a replica, including the driver's status. */
 export interface PbftStatus extends DriverStatus {

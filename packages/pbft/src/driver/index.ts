@@ -5,10 +5,10 @@
  * @module
  */
 
-export type { BackupResult } from './backup.js';
-export { openBackup, type PbftBackup, type RestoreReplicaOptions, restoreReplica, WrongBackup } from './backup-file.js';
-export type { Clients } from './client-keys.js';
-export { type ServeClientsOptions, serveClients } from './client-server.js';
-export type { PbftHealth, PbftHealthReason, PbftStatus } from './health.js';
-export { PbftNode, type PbftNodeEvents, type PbftNodeOptions, type RequestResult } from './pbft-node.js';
-export { WrongKey } from './replica-keys.js';
+export type { BackupResult } from './backup.ts';
+export { openBackup, type PbftBackup, type RestoreReplicaOptions, restoreReplica, WrongBackup } from './backup-file.ts';
+export type { Clients } from './client-keys.ts';
+export { type ServeClientsOptions, serveClients } from './client-server.ts';
+export type { PbftHealth, PbftHealthReason, PbftStatus } from './health.ts';
+export { PbftNode, type PbftNodeEvents, type PbftNodeOptions, type RequestResult } from './pbft-node.ts';
+export { WrongKey } from './replica-keys.ts';

@@ -6,9 +6,9 @@
  * ones are valid therefore waits for their verdicts. It is dropped only if the core then has the certificate, so
  * invalid votes cannot displace a valid one.
  */
-import { primaryOf } from '../cluster.js';
-import type { Vote } from '../message.js';
-import type { PbftState } from '../state.js';
+import { primaryOf } from '../cluster.ts';
+import type { Vote } from '../message.ts';
+import type { PbftState } from '../state.ts';
 
 type Phase = 'prepare' | 'commit';
 type Opened = Uint8Array | null;

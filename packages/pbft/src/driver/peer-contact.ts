@@ -4,8 +4,8 @@
  * verified. A peer counts again with its next frame.
  */
 import type { NodeId } from '@dsys/transport';
-import { IDLE_INTERVALS } from '../checkpoints/catch-up.js';
-import type { PbftState } from '../state.js';
+import { IDLE_INTERVALS } from '../checkpoints/catch-up.ts';
+import type { PbftState } from '../state.ts';
 
 /** A peer is silent after this many idle periods, so that two lost broadcasts cause no alarm. */
 const SILENT_PERIODS = 3.5;

@@ -1,9 +1,9 @@
 /** Checks that a replica was given its own private key. */
 import { BrandedError, outOfRange } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Cluster } from '../cluster.js';
-import { isMember } from '../reconfiguration/epoch-change.js';
-import type { PbftState } from '../state.js';
+import type { Cluster } from '../cluster.ts';
+import { isMember } from '../reconfiguration/epoch-change.ts';
+import type { PbftState } from '../state.ts';
 
 /** The private key does not match this replica's public key in the cluster configuration. */
 export class WrongKey extends BrandedError {

@@ -3,13 +3,13 @@
  * batch. A vote arrives alone and again in the certificates of a view change.
  */
 import type { NodeId } from '@dsys/transport';
-import type { SignedPayload } from '../authentication/signing.js';
-import type { Cluster } from '../cluster.js';
-import { PublicKey } from '../keys/index.js';
-import { isSigned } from '../message.js';
-import type { ClientKeys } from './client-keys.js';
-import { keyOf, Recent } from './recent.js';
-import type { Signed, Verifiers } from './verifiers.js';
+import type { SignedPayload } from '../authentication/signing.ts';
+import type { Cluster } from '../cluster.ts';
+import { PublicKey } from '../keys/index.ts';
+import { isSigned } from '../message.ts';
+import type { ClientKeys } from './client-keys.ts';
+import { keyOf, Recent } from './recent.ts';
+import type { Signed, Verifiers } from './verifiers.ts';
 
 /** A signature that is not in the cache. */
 interface Open {

@@ -1,7 +1,7 @@
 import { outOfRange } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import { type Cluster, largestMessageBytes } from '../cluster.js';
+import { type Cluster, largestMessageBytes } from '../cluster.ts';
 
 /**
  * Throws a `RangeError` if the transport or storage cannot hold the cluster's largest message. An oversized message

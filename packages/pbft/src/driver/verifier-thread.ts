@@ -2,7 +2,7 @@
  * A worker thread that verifies signatures with `node:crypto`. Its source is an inline string, so that bundlers need no
  * second file.
  */
-import type { PublicKey } from '../keys/index.js';
+import type { PublicKey } from '../keys/index.ts';
 
 /** A thread that is running or starting. */
 export interface Thread {

@@ -13,9 +13,9 @@
  */
 import { outOfRange } from '@dsys/codec';
 import { type Clock, systemClock } from '@dsys/core/driver';
-import type { PublicKey } from '../keys/index.js';
-import { isWellFormed } from '../keys/signature.js';
-import { openThread, type Thread, threadsByDefault } from './verifier-thread.js';
+import type { PublicKey } from '../keys/index.ts';
+import { isWellFormed } from '../keys/signature.ts';
+import { openThread, type Thread, threadsByDefault } from './verifier-thread.ts';
 
 /** A signature to verify, with its key and message. */
 export interface Signed {

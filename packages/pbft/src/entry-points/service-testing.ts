@@ -3,4 +3,4 @@
  *
  * @module
  */
-export { type PbftTestCluster, type PbftTestClusterOptions, testCluster } from '../service/test-cluster.js';
+export { type PbftTestCluster, type PbftTestClusterOptions, testCluster } from '../service/test-cluster.ts';

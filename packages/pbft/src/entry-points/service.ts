@@ -6,15 +6,15 @@
  */
 export type { DeepReadonly, Savepoint } from '@dsys/core/service';
 export { CommandFailed, joinMetrics, NotApplied, OutcomeUnknown, original, StartupFailed } from '@dsys/core/service';
-export { defineService } from '../service/replicated/definition.js';
-export type { Accept, PbftContext, PbftDefinition, PbftFunctions } from '../service/replicated/types.js';
-export type { ClusterFile } from '../service/tcp/cluster-file.js';
-export { connect, type PbftConnectOptions } from '../service/tcp/connect.js';
-export { type PbftReplicateOptions, replicate } from '../service/tcp/replicate.js';
-export type * from '../service/types.js';
+export { defineService } from '../service/replicated/definition.ts';
+export type { Accept, PbftContext, PbftDefinition, PbftFunctions } from '../service/replicated/types.ts';
+export type { ClusterFile } from '../service/tcp/cluster-file.ts';
+export { connect, type PbftConnectOptions } from '../service/tcp/connect.ts';
+export { type PbftReplicateOptions, replicate } from '../service/tcp/replicate.ts';
+export type * from '../service/types.ts';
 
 // Internal exports, which are not a stable API.
 
-export { newCheckpointSlots } from '../service/checkpoint-interval.js';
-export { checkClusterFile } from '../service/tcp/cluster-file.js';
-export { DIRECTORY_FILES } from '../service/tcp/directory.js';
+export { newCheckpointSlots } from '../service/checkpoint-interval.ts';
+export { checkClusterFile } from '../service/tcp/cluster-file.ts';
+export { DIRECTORY_FILES } from '../service/tcp/directory.ts';

@@ -18,15 +18,15 @@ import { NEXT_VERSION, toVersion, toVersion1 } from '@dsys/codec/upgrade-testing
 import type { CoreOf, Input, Output, Protocol } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { EMPTY_DIGEST } from '../authentication/digest.js';
-import type { PbftCluster } from '../cluster.js';
-import { versionOfKind } from '../codec/messages.js';
-import { isNewerRecord } from '../codec/records.js';
-import type { PbftCore } from '../core.js';
-import type { PbftMessage } from '../message.js';
-import { pbft } from '../protocol.js';
-import type { PbftRecord } from '../storage/record.js';
-import type { PbftTypes } from '../types.js';
+import { EMPTY_DIGEST } from '../authentication/digest.ts';
+import type { PbftCluster } from '../cluster.ts';
+import { versionOfKind } from '../codec/messages.ts';
+import { isNewerRecord } from '../codec/records.ts';
+import type { PbftCore } from '../core.ts';
+import type { PbftMessage } from '../message.ts';
+import { pbft } from '../protocol.ts';
+import type { PbftRecord } from '../storage/record.ts';
+import type { PbftTypes } from '../types.ts';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
 

@@ -1,14 +1,14 @@
 /** Signs and checks the approvals that authorize a configuration change. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
-import { approvalText } from '../authentication/statement.js';
-import { type Cluster, mustBeCluster } from '../cluster.js';
-import type { Request } from '../message.js';
-import { checkChange, isSameChange, problemWith } from '../reconfiguration/change.js';
-import { reconfigurationRequest } from '../reconfiguration/request.js';
-import type { Approval, ConfigurationChange, ReconfigureResult, Transition } from '../reconfiguration/types.js';
-import { isSignedBy } from './history.js';
-import { PublicKey, SigningKey } from './keys.js';
+import { approvalText } from '../authentication/statement.ts';
+import { type Cluster, mustBeCluster } from '../cluster.ts';
+import type { Request } from '../message.ts';
+import { checkChange, isSameChange, problemWith } from '../reconfiguration/change.ts';
+import { reconfigurationRequest } from '../reconfiguration/request.ts';
+import type { Approval, ConfigurationChange, ReconfigureResult, Transition } from '../reconfiguration/types.ts';
+import { isSignedBy } from './history.ts';
+import { PublicKey, SigningKey } from './keys.ts';
 
 /**
  * Signs a member's approval of a change. It needs no running replica. An approval cannot be withdrawn, but it expires

@@ -1,6 +1,6 @@
 import { wrongType } from '@dsys/codec';
-import type { SignedPayload } from '../authentication/signing.js';
-import { PublicKey } from './keys.js';
+import type { SignedPayload } from '../authentication/signing.ts';
+import { PublicKey } from './keys.ts';
 
 /**
  * Verifies a replica's signature. Pass it as `verify` to `findEquivocations` and `verifyEquivocation`. Always returns

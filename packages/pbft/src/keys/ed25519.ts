@@ -13,8 +13,8 @@
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
-import type { Ed25519 } from './algorithm.js';
-import { isWellFormed } from './signature.js';
+import type { Ed25519 } from './algorithm.ts';
+import { isWellFormed } from './signature.ts';
 
 const { Point } = ed25519;
 const { Fn } = Point;

@@ -1,12 +1,12 @@
 /** Verifies the chain of configurations, starting from the initial one, which the caller trusts. */
 import { BrandedError, wrongType } from '@dsys/codec';
 import { hexToBytes } from '@noble/hashes/utils.js';
-import { finalCheckpointText } from '../authentication/statement.js';
-import { type Cluster, checkCluster, type PbftCluster } from '../cluster.js';
-import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.js';
-import { endsEpoch, nextCluster } from '../reconfiguration/change.js';
-import type { Transition } from '../reconfiguration/types.js';
-import { PublicKey } from './keys.js';
+import { finalCheckpointText } from '../authentication/statement.ts';
+import { type Cluster, checkCluster, type PbftCluster } from '../cluster.ts';
+import { decodeAs, encodeAs, TRANSITION } from '../codec/reconfiguration.ts';
+import { endsEpoch, nextCluster } from '../reconfiguration/change.ts';
+import type { Transition } from '../reconfiguration/types.ts';
+import { PublicKey } from './keys.ts';
 
 /** A history is malformed or forged, or belongs to another cluster. */
 export class InvalidHistory extends BrandedError {

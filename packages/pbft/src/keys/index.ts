@@ -4,9 +4,9 @@
  *
  * @module
  */
-export { approveChange } from './approvals.js';
-export { verifyClaim } from './claim.js';
-export { InvalidHistory, verifyHistory } from './history.js';
-export { BadKey } from './key-file.js';
-export { PublicKey, SigningKey } from './keys.js';
-export { SIGNATURE_BYTES } from './signature.js';
+export { approveChange } from './approvals.ts';
+export { verifyClaim } from './claim.ts';
+export { InvalidHistory, verifyHistory } from './history.ts';
+export { BadKey } from './key-file.ts';
+export { PublicKey, SigningKey } from './keys.ts';
+export { SIGNATURE_BYTES } from './signature.ts';

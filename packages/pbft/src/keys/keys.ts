@@ -6,10 +6,10 @@
  */
 import { isUint8Array, wrongType } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import type { Ed25519 } from './algorithm.js';
-import { checkPoint, portableEd25519, publicKeyOf } from './ed25519.js';
-import { BadKey, parseKey } from './key-file.js';
-import { nativeEd25519 } from './native.js';
+import type { Ed25519 } from './algorithm.ts';
+import { checkPoint, portableEd25519, publicKeyOf } from './ed25519.ts';
+import { BadKey, parseKey } from './key-file.ts';
+import { nativeEd25519 } from './native.ts';
 
 /**
  * A validated Ed25519 public key.

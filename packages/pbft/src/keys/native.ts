@@ -3,8 +3,8 @@
  * determinism.
  */
 import { joinBytes } from '@dsys/codec';
-import type { Ed25519 } from './algorithm.js';
-import { isWellFormed } from './signature.js';
+import type { Ed25519 } from './algorithm.ts';
+import { isWellFormed } from './signature.ts';
 
 interface DerKey {
   readonly key: Uint8Array;

@@ -6,4 +6,4 @@
  * @module
  */
 export type { AdminOptions, IncomingRequest, OutgoingReply } from '@dsys/core/operator';
-export { type OperatorStatus, operatorHandler, operatorListener } from './routes.js';
+export { type OperatorStatus, operatorHandler, operatorListener } from './routes.ts';

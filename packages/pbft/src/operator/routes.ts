@@ -25,9 +25,9 @@ import {
   type Routes,
 } from '@dsys/core/operator';
 import type { ServiceHealth } from '@dsys/core/service';
-import type { PbftHealth, PbftStatus } from '../driver/health.js';
-import type { PbftNode } from '../driver/pbft-node.js';
-import type { Approval } from '../reconfiguration/types.js';
+import type { PbftHealth, PbftStatus } from '../driver/health.ts';
+import type { PbftNode } from '../driver/pbft-node.ts';
+import type { Approval } from '../reconfiguration/types.ts';
 
 /** The JSON response to `GET /status`. Later releases may add fields. */
 export interface OperatorStatus

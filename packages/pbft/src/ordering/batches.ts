@@ -1,9 +1,9 @@
 /** The batches of a slot. Votes carry only a digest, so a replica can learn a batch before or after its votes. */
 
-import { EMPTY_BATCH, EMPTY_DIGEST } from '../authentication/digest.js';
-import { bytesOf, withoutBundles } from '../bundles/bundle.js';
-import type { Request } from '../message.js';
-import type { PbftState, Slot } from '../state.js';
+import { EMPTY_BATCH, EMPTY_DIGEST } from '../authentication/digest.ts';
+import { bytesOf, withoutBundles } from '../bundles/bundle.ts';
+import type { Request } from '../message.ts';
+import type { PbftState, Slot } from '../state.ts';
 
 /** Returns the slot's batch with this digest, or null if it has not been received. */
 export function bodyOf({ bodies }: Slot, digest: string): readonly Request[] | null {

@@ -1,8 +1,8 @@
 /** Answers to local callers. A bundle is one call, which is answered when all its requests are, or when one fails. */
 import type { Answer, Applied, Ref } from '@dsys/core';
-import type { PbftState } from '../state.js';
-import type { Outputs, PbftTypes } from '../types.js';
-import type { Caller } from './state.js';
+import type { PbftState } from '../state.ts';
+import type { Outputs, PbftTypes } from '../types.ts';
+import type { Caller } from './state.ts';
 
 /** The answer to an executed bundle. `index` and `result` belong to the request that was executed last. */
 export interface BundleApplied extends Applied {

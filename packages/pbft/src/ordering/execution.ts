@@ -1,19 +1,19 @@
 /** Passes decided batches to the state machine in slot order, each exactly once and without gaps (PBFT §4.2). */
 
 import type { Entry } from '@dsys/core';
-import { requestDigest } from '../authentication/digest.js';
-import { takeCheckpoint } from '../checkpoints/checkpoints.js';
-import { isReconfiguration, type Request } from '../message.js';
-import { isUpgrade } from '../reconfiguration/format-upgrade.js';
-import { approvedChangeIn } from '../reconfiguration/request.js';
-import type { PbftState } from '../state.js';
-import type { Outputs, PbftEntry } from '../types.js';
-import { noteProgress } from '../view-change/timeouts.js';
-import { bodyOf } from './batches.js';
-import { answer } from './callers.js';
-import { noteExecution, noteResult, trimResults } from './recent-results.js';
-import { removePending } from './requests.js';
-import { endOf, slotUpTo } from './slots.js';
+import { requestDigest } from '../authentication/digest.ts';
+import { takeCheckpoint } from '../checkpoints/checkpoints.ts';
+import { isReconfiguration, type Request } from '../message.ts';
+import { isUpgrade } from '../reconfiguration/format-upgrade.ts';
+import { approvedChangeIn } from '../reconfiguration/request.ts';
+import type { PbftState } from '../state.ts';
+import type { Outputs, PbftEntry } from '../types.ts';
+import { noteProgress } from '../view-change/timeouts.ts';
+import { bodyOf } from './batches.ts';
+import { answer } from './callers.ts';
+import { noteExecution, noteResult, trimResults } from './recent-results.ts';
+import { removePending } from './requests.ts';
+import { endOf, slotUpTo } from './slots.ts';
 
 /** Executes all decided slots up to the first gap, or to the end of the epoch. */
 export function execute(s: PbftState, now: number, out: Outputs): void {

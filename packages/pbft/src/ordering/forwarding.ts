@@ -10,13 +10,13 @@
  * that is executed within `resendMs` needs no vouches.
  */
 import type { NodeId } from '@dsys/transport';
-import { requestDigest } from '../authentication/digest.js';
-import { type Request, UNSIGNED, type Vote, type Vouch } from '../message.js';
-import { isPrimary, type PbftState, peersOf } from '../state.js';
-import type { Outputs } from '../types.js';
-import { resendTimeout, verificationSlowdown, viewChangeTimeout } from '../view-change/timeouts.js';
-import { drop, fitting, forward, isVouchedFor, MAX_FORWARDED, primaryIdOf } from './requests.js';
-import type { PendingRequest } from './state.js';
+import { requestDigest } from '../authentication/digest.ts';
+import { type Request, UNSIGNED, type Vote, type Vouch } from '../message.ts';
+import { isPrimary, type PbftState, peersOf } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { resendTimeout, verificationSlowdown, viewChangeTimeout } from '../view-change/timeouts.ts';
+import { drop, fitting, forward, isVouchedFor, MAX_FORWARDED, primaryIdOf } from './requests.ts';
+import type { PendingRequest } from './state.ts';
 
 /** Maximum size of the operations that are retransmitted per `resendMs`. A single request may exceed it. */
 const MAX_FORWARDED_BYTES = 1 << 20;

@@ -13,15 +13,15 @@
 
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { certify, isPrepared } from '../authentication/certificates.js';
-import { batchDigest } from '../authentication/digest.js';
-import { reportEquivocation } from '../authentication/equivocation.js';
-import { primaryOf } from '../cluster.js';
-import { type Certificate, type PbftMessage, type Request, UNSIGNED, type Vote } from '../message.js';
-import { isInWindow, isPrimary, lowWatermark, mayVote, type PbftState, peersOf, type Slot, slotAt } from '../state.js';
-import { maybeWriteProposal } from '../storage/durability.js';
-import type { Outputs } from '../types.js';
-import { addBody, bodyOf, isWithinLimits } from './batches.js';
+import { certify, isPrepared } from '../authentication/certificates.ts';
+import { batchDigest } from '../authentication/digest.ts';
+import { reportEquivocation } from '../authentication/equivocation.ts';
+import { primaryOf } from '../cluster.ts';
+import { type Certificate, type PbftMessage, type Request, UNSIGNED, type Vote } from '../message.ts';
+import { isInWindow, isPrimary, lowWatermark, mayVote, type PbftState, peersOf, type Slot, slotAt } from '../state.ts';
+import { maybeWriteProposal } from '../storage/durability.ts';
+import type { Outputs } from '../types.ts';
+import { addBody, bodyOf, isWithinLimits } from './batches.ts';
 
 /** On the primary, assigns the next sequence number to a batch. `sendProposal` follows once that is durable. */
 export function proposeBatch(s: PbftState, digest: string, batch: readonly Request[]): void {

@@ -6,10 +6,10 @@
  * This is only a shortcut. An older request is ordered again, and the reply cache then supplies its result.
  */
 
-import type { PbftState } from '../state.js';
-import type { Outputs } from '../types.js';
-import { answer } from './callers.js';
-import type { Caller } from './state.js';
+import type { PbftState } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { answer } from './callers.ts';
+import type { Caller } from './state.ts';
 
 /** Maximum number and total size of the results that are kept. */
 export const MAX_RECENT: { readonly requests: number; readonly bytes: number } = { requests: 8_192, bytes: 4 << 20 };

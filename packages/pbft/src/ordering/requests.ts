@@ -3,23 +3,23 @@
 import { isDecodeError } from '@dsys/codec';
 import type { Command } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { vouchedIn } from '../authentication/certificates.js';
-import { batchDigest, requestDigest } from '../authentication/digest.js';
-import { bytesAfter, bytesOf, isBundled } from '../bundles/bundle.js';
-import { admitsBundles } from '../bundles/support.js';
-import { primaryOf } from '../cluster.js';
-import { decodeRequests } from '../codec/bundles.js';
-import { isReconfiguration, type Request, type Vouch } from '../message.js';
-import { consentsIn, isUpgrade } from '../reconfiguration/format-upgrade.js';
-import { approvedChangeIn } from '../reconfiguration/request.js';
-import { isInWindow, isPrimary, mayVote, type PbftState } from '../state.js';
-import type { Outputs, WaitingLimit } from '../types.js';
-import { batchDelay, transferPause } from '../view-change/timeouts.js';
-import { isWithinLimits } from './batches.js';
-import { abandon, answer, openCall } from './callers.js';
-import { proposeBatch } from './normal-case.js';
-import { answerIfExecuted, clearResults, wasJustExecuted } from './recent-results.js';
-import type { Caller, PendingRequest, QuotaUsage } from './state.js';
+import { vouchedIn } from '../authentication/certificates.ts';
+import { batchDigest, requestDigest } from '../authentication/digest.ts';
+import { bytesAfter, bytesOf, isBundled } from '../bundles/bundle.ts';
+import { admitsBundles } from '../bundles/support.ts';
+import { primaryOf } from '../cluster.ts';
+import { decodeRequests } from '../codec/bundles.ts';
+import { isReconfiguration, type Request, type Vouch } from '../message.ts';
+import { consentsIn, isUpgrade } from '../reconfiguration/format-upgrade.ts';
+import { approvedChangeIn } from '../reconfiguration/request.ts';
+import { isInWindow, isPrimary, mayVote, type PbftState } from '../state.ts';
+import type { Outputs, WaitingLimit } from '../types.ts';
+import { batchDelay, transferPause } from '../view-change/timeouts.ts';
+import { isWithinLimits } from './batches.ts';
+import { abandon, answer, openCall } from './callers.ts';
+import { proposeBatch } from './normal-case.ts';
+import { answerIfExecuted, clearResults, wasJustExecuted } from './recent-results.ts';
+import type { Caller, PendingRequest, QuotaUsage } from './state.ts';
 
 /**
  * Maximum number of requests that one of four replicas retransmits per `resendMs`: in general, and when their deadlines

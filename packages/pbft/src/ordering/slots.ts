@@ -3,7 +3,7 @@
  *
  *     slot 1: 1..1,024      slot 2: 1,025..2,048      slot 2, third request: 1,027
  */
-import { MAX_BATCH_REQUESTS } from '../codec/limits.js';
+import { MAX_BATCH_REQUESTS } from '../codec/limits.ts';
 
 /** Returns the last entry index of a slot. */
 export const endOf = (sequence: number): number => sequence * MAX_BATCH_REQUESTS;

@@ -1,7 +1,7 @@
 /** The state for batching, request quotas and the delivery of results. */
 
 import type { Ref } from '@dsys/core';
-import type { Request, Vouch } from '../message.js';
+import type { Request, Vouch } from '../message.ts';
 
 /**
  * The fields that `ordering/` adds to the state.

@@ -1,12 +1,12 @@
 /** Validates configuration changes, and derives the next configuration. */
 import { joinBytes, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkNodeId } from '@dsys/transport';
-import { isQuorum } from '../authentication/certificates.js';
-import { sha256Bytes } from '../authentication/sha256.js';
-import type { Cluster } from '../cluster.js';
-import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES } from '../codec/limits.js';
-import { CHANGE, encodeAs } from '../codec/reconfiguration.js';
-import type { CheckedChange, ConfigurationChange, Transition } from './types.js';
+import { isQuorum } from '../authentication/certificates.ts';
+import { sha256Bytes } from '../authentication/sha256.ts';
+import type { Cluster } from '../cluster.ts';
+import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES } from '../codec/limits.ts';
+import { CHANGE, encodeAs } from '../codec/reconfiguration.ts';
+import type { CheckedChange, ConfigurationChange, Transition } from './types.ts';
 
 /** Checks the form of a change and fills in its defaults. Throws a `RangeError` or `TypeError` that names the field. */
 export function checkChange(change: ConfigurationChange): CheckedChange {

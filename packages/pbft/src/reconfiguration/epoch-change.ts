@@ -16,19 +16,19 @@
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { mayRespond } from '../checkpoints/catch-up.js';
-import { keepOwn } from '../checkpoints/checkpoints.js';
-import type { BaseSnapshot } from '../checkpoints/state.js';
-import type { Cluster } from '../cluster.js';
-import { type Checkpoint, type PbftMessage, type StableCheckpoint, UNSIGNED } from '../message.js';
-import { forgetAll } from '../ordering/requests.js';
-import type { PbftState } from '../state.js';
-import type { PendingWrite } from '../storage/state.js';
-import type { Outputs } from '../types.js';
-import { resetTimer } from '../view-change/timeouts.js';
-import { endsEpoch, isSameChange, nextCluster } from './change.js';
-import type { FinalSnapshot } from './state.js';
-import type { Transition } from './types.js';
+import { mayRespond } from '../checkpoints/catch-up.ts';
+import { keepOwn } from '../checkpoints/checkpoints.ts';
+import type { BaseSnapshot } from '../checkpoints/state.ts';
+import type { Cluster } from '../cluster.ts';
+import { type Checkpoint, type PbftMessage, type StableCheckpoint, UNSIGNED } from '../message.ts';
+import { forgetAll } from '../ordering/requests.ts';
+import type { PbftState } from '../state.ts';
+import type { PendingWrite } from '../storage/state.ts';
+import type { Outputs } from '../types.ts';
+import { resetTimer } from '../view-change/timeouts.ts';
+import { endsEpoch, isSameChange, nextCluster } from './change.ts';
+import type { FinalSnapshot } from './state.ts';
+import type { Transition } from './types.ts';
 
 /** Whether a replica is a member of this configuration and holds its key. With `publicKeys` null, it holds any key. */
 export const isMember = ({ replicas }: Cluster, id: NodeId, publicKeys: readonly string[] | null): boolean =>

@@ -10,9 +10,9 @@
  * `docs/decisions/0118-pbft-format-version-4.md` has what each version changes, and why.
  */
 import { joinBytes } from '@dsys/codec';
-import type { Cluster } from '../cluster.js';
-import { SERVICE_VERSION, SIGNATURE_BYTES, UPGRADE_VERSION } from '../codec/limits.js';
-import { isReconfiguration, type Request, UNSIGNED } from '../message.js';
+import type { Cluster } from '../cluster.ts';
+import { SERVICE_VERSION, SIGNATURE_BYTES, UPGRADE_VERSION } from '../codec/limits.ts';
+import { isReconfiguration, type Request, UNSIGNED } from '../message.ts';
 
 /** Whether an upgrade request can activate this version. */
 export const isUpgradeVersion = (version: number): boolean => version >= UPGRADE_VERSION && version <= SERVICE_VERSION;

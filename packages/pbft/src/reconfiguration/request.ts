@@ -3,11 +3,11 @@
  * client. Its timestamp is the epoch, and its operation holds the change and the signatures of a quorum.
  */
 import { isDecodeError } from '@dsys/codec';
-import { isQuorum } from '../authentication/certificates.js';
-import type { Cluster } from '../cluster.js';
-import { APPROVED_CHANGE, type ApprovedChange, decodeAs, encodeAs } from '../codec/reconfiguration.js';
-import { type Request, UNSIGNED } from '../message.js';
-import { problemWith } from './change.js';
+import { isQuorum } from '../authentication/certificates.ts';
+import type { Cluster } from '../cluster.ts';
+import { APPROVED_CHANGE, type ApprovedChange, decodeAs, encodeAs } from '../codec/reconfiguration.ts';
+import { type Request, UNSIGNED } from '../message.ts';
+import { problemWith } from './change.ts';
 
 export const reconfigurationRequest = (epoch: number, approved: ApprovedChange): Request => ({
   client: '',

@@ -1,7 +1,7 @@
 /** The state for epoch changes. An epoch is a period with one configuration. */
 
-import type { Checkpoint } from '../message.js';
-import type { CheckedChange, CheckpointId, Transition } from './types.js';
+import type { Checkpoint } from '../message.ts';
+import type { CheckedChange, CheckpointId, Transition } from './types.ts';
 
 /**
  * The fields that `reconfiguration/` adds to the state.

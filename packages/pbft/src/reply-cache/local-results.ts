@@ -5,7 +5,7 @@
  * They are never part of a snapshot. If a member took them from a peer, one faulty member and one honest copy of its
  * lie would give a client f + 1 equal replies.
  */
-import type { Executed } from './encoding-cache.js';
+import type { Executed } from './encoding-cache.ts';
 
 /** Maximum size for all clients. A client has at most 64 calls in flight, with results of at most 1 MiB. */
 export const MAX_LOCAL_BYTES: number = 128 << 20;

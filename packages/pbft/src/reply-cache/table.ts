@@ -30,12 +30,12 @@ import {
   writeString,
   writeVarint,
 } from '@dsys/codec';
-import { FIRST_SERVICE_VERSION, MAX_CLIENT_BYTES, SERVICE_VERSION, UPGRADE_VERSION } from '../codec/limits.js';
-import { isUpgradeVersion, versionIn } from '../reconfiguration/format-upgrade.js';
-import type { PbftEntry } from '../types.js';
-import { EncodingCache, type Executed, writeExecuted } from './encoding-cache.js';
-import { LocalResults } from './local-results.js';
-import { encodeOutcome } from './results.js';
+import { FIRST_SERVICE_VERSION, MAX_CLIENT_BYTES, SERVICE_VERSION, UPGRADE_VERSION } from '../codec/limits.ts';
+import { isUpgradeVersion, versionIn } from '../reconfiguration/format-upgrade.ts';
+import type { PbftEntry } from '../types.ts';
+import { EncodingCache, type Executed, writeExecuted } from './encoding-cache.ts';
+import { LocalResults } from './local-results.ts';
+import { encodeOutcome } from './results.ts';
 
 /** Number of requests cached per client. A `PbftClient` has at most half as many in flight. */
 export const MAX_CACHED_REQUESTS = 128;

@@ -1,8 +1,8 @@
 import { wrongType } from '@dsys/codec';
 import type { Entry, StateMachine } from '@dsys/core';
 import { prependSessionTable, readSessionTable } from '@dsys/core/sessions';
-import type { PbftEntry } from '../types.js';
-import { ClientTable, classifyAll, type ServiceRules } from './table.js';
+import type { PbftEntry } from '../types.ts';
+import { ClientTable, classifyAll, type ServiceRules } from './table.ts';
 
 /**
  * Wraps a state machine in a reply cache, so that each request is executed at most once. Results are in the format of

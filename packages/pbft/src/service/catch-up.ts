@@ -3,7 +3,7 @@
  * the last slots of its log run only when its peers have committed them again, possibly after a view change.
  */
 import type { StateMachine } from '@dsys/core';
-import { MAX_CHECKPOINTS } from './replay-verifier.js';
+import { MAX_CHECKPOINTS } from './replay-verifier.ts';
 
 /** Returns the same machine, which calls `onCaughtUp` at each checkpoint that is beyond the reach of a replay. */
 export function observeCatchUp(machine: StateMachine, onCaughtUp: () => void): StateMachine {

@@ -20,13 +20,13 @@ import {
   type Send,
   withSignal,
 } from '@dsys/core/service/internal';
-import type { PbftClient } from '../clients/client.js';
-import { RESULTS_DIFFER } from '../clients/reconciliation.js';
-import { SPAN } from '../clients/timestamps.js';
-import { commonFailureOf } from './common-failure.js';
-import { encodeOperation, isQuery, type Operation } from './replicated/operation.js';
-import { BUILT_IN_ERRORS, errorIn, FAILURE_MARKER } from './replicated/signed-results.js';
-import type { PbftServiceClient } from './types.js';
+import type { PbftClient } from '../clients/client.ts';
+import { RESULTS_DIFFER } from '../clients/reconciliation.ts';
+import { SPAN } from '../clients/timestamps.ts';
+import { commonFailureOf } from './common-failure.ts';
+import { encodeOperation, isQuery, type Operation } from './replicated/operation.ts';
+import { BUILT_IN_ERRORS, errorIn, FAILURE_MARKER } from './replicated/signed-results.ts';
+import type { PbftServiceClient } from './types.ts';
 
 const SHARED_DIRECTORY =
   "another process uses this client's key; give each process its own directory, from dsys pbft init --client";

@@ -1,7 +1,7 @@
 /** Finds what f + 1 members agree on when their errors differ. At least one of them is honest. */
 import type { ThrownError } from '@dsys/core/service';
 import { encodeThrown } from '@dsys/core/service/internal';
-import { errorIn, FAILURE_MARKER } from './replicated/signed-results.js';
+import { errorIn, FAILURE_MARKER } from './replicated/signed-results.ts';
 
 /** An honest member's error has at most 2,200 characters. Larger bytes are not decoded. */
 const MAX_ERROR_BYTES = 8_192;

@@ -13,11 +13,11 @@
  */
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue } from '@dsys/core/service';
-import { newClusterReason } from '../clients/wire-format.js';
-import { TRANSACTIONS_VERSION } from '../codec/limits.js';
-import type { Rejection } from '../driver/client-server.js';
-import type { PbftNode } from '../driver/pbft-node.js';
-import { type FormatUpgrader, UPGRADE_PENDING } from './format-upgrader.js';
+import { newClusterReason } from '../clients/wire-format.ts';
+import { TRANSACTIONS_VERSION } from '../codec/limits.ts';
+import type { Rejection } from '../driver/client-server.ts';
+import type { PbftNode } from '../driver/pbft-node.ts';
+import { type FormatUpgrader, UPGRADE_PENDING } from './format-upgrader.ts';
 
 /** Time for which probes are deferred before they are refused, because the members may be starting together. */
 export const GRACE_MS = 2_000;

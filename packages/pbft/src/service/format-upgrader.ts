@@ -8,13 +8,13 @@ import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue } from '@dsys/core/service';
 import { deadlineIn, messageOf, pause, withSignal } from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { consentText } from '../authentication/statement.js';
-import type { Cluster } from '../cluster.js';
-import { UPGRADE_VERSION } from '../codec/limits.js';
-import { encodeRequest } from '../codec/messages.js';
-import type { PbftNode } from '../driver/pbft-node.js';
-import { PublicKey, type SigningKey } from '../keys/index.js';
-import { upgradeRequest } from '../reconfiguration/format-upgrade.js';
+import { consentText } from '../authentication/statement.ts';
+import type { Cluster } from '../cluster.ts';
+import { UPGRADE_VERSION } from '../codec/limits.ts';
+import { encodeRequest } from '../codec/messages.ts';
+import type { PbftNode } from '../driver/pbft-node.ts';
+import { PublicKey, type SigningKey } from '../keys/index.ts';
+import { upgradeRequest } from '../reconfiguration/format-upgrade.ts';
 
 /** The pause between attempts doubles within these bounds. The last member to restart succeeds at its first attempt. */
 const MIN_PAUSE_MS = 100;

@@ -9,9 +9,9 @@ import {
   logOf,
   type UncheckedDefinition,
 } from '@dsys/core/service/internal';
-import { FIRST_SERVICE_VERSION, FULL_UNDO_VERSION, SERVICE_VERSION } from '../codec/limits.js';
-import { pbftHandlersOf } from './replicated/definition.js';
-import type { PbftMemberOptions } from './types.js';
+import { FIRST_SERVICE_VERSION, FULL_UNDO_VERSION, SERVICE_VERSION } from '../codec/limits.ts';
+import { pbftHandlersOf } from './replicated/definition.ts';
+import type { PbftMemberOptions } from './types.ts';
 
 export const MEMBER_OPTION_NAMES: Readonly<Record<keyof (PbftMemberOptions & UncheckedDefinition), true>> = {
   ...DEFINITION_NAMES,

@@ -10,11 +10,11 @@
 import type { Clock, Log } from '@dsys/core/driver';
 import { StartupFailed } from '@dsys/core/service';
 import { CallSlicer, withRemedy, withResetAdvice } from '@dsys/core/service/internal';
-import type { PbftNode } from '../driver/pbft-node.js';
-import { slotUpTo } from '../ordering/slots.js';
-import { STORED_CONSTANT_REMEDY } from './remedies.js';
-import type { Executor } from './replicated/executor.js';
-import { type ServiceMachine, type StateChecksum, stateMachineOf } from './replicated/state-machine.js';
+import type { PbftNode } from '../driver/pbft-node.ts';
+import { slotUpTo } from '../ordering/slots.ts';
+import { STORED_CONSTANT_REMEDY } from './remedies.ts';
+import type { Executor } from './replicated/executor.ts';
+import { type ServiceMachine, type StateChecksum, stateMachineOf } from './replicated/state-machine.ts';
 
 const MIN_DELAY_MS = 100;
 /**

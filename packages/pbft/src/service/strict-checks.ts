@@ -15,9 +15,9 @@ import {
   repeatCommand,
   StrictChecks,
 } from '@dsys/core/service/internal';
-import { UPGRADE_VERSION } from '../codec/limits.js';
-import { withOtherLocale } from './other-locale.js';
-import { signedFormOf } from './replicated/signed-results.js';
+import { UPGRADE_VERSION } from '../codec/limits.ts';
+import { withOtherLocale } from './other-locale.ts';
+import { signedFormOf } from './replicated/signed-results.ts';
 
 /** The fields of `this` that only Raft and Multi-Paxos set. */
 const EMPTY_FIELDS = ['clockEpoch', 'release'] as const;

@@ -3,10 +3,10 @@ import { maskMessage } from '@dsys/codec';
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
 import { type CommandRunner, type MetricSet, observeHealth, programmingErrorLog } from '@dsys/core/service/internal';
-import { UPGRADE_VERSION } from '../codec/limits.js';
-import type { PbftNode } from '../driver/pbft-node.js';
-import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from './remedies.js';
-import type { PbftMember } from './types.js';
+import { UPGRADE_VERSION } from '../codec/limits.ts';
+import type { PbftNode } from '../driver/pbft-node.ts';
+import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from './remedies.ts';
+import type { PbftMember } from './types.ts';
 
 /**
  * @param stateError - The reason why the last checkpoint could not be encoded, if any.

@@ -1,8 +1,8 @@
 /** The public types of a service's members and clients. */
 import type { Calls, MemberOptions, ServiceCallOptions, ServiceEvents, ServiceHealth } from '@dsys/core/service';
 import type { NodeId } from '@dsys/transport';
-import type { PbftNode, PbftNodeOptions } from '../driver/pbft-node.js';
-import type { Accept } from './replicated/types.js';
+import type { PbftNode, PbftNodeOptions } from '../driver/pbft-node.ts';
+import type { Accept } from './replicated/types.ts';
 
 /** The options of a member that do not depend on its disk and network. */
 export interface PbftMemberOptions extends Pick<MemberOptions, 'log' | 'metrics'> {

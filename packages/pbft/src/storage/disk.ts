@@ -1,7 +1,7 @@
 import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { replay } from './replay.js';
+import { replay } from './replay.ts';
 
 /** A summary of a replica's storage, as plain data. */
 export interface DiskState {

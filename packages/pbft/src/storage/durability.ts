@@ -5,14 +5,14 @@
 
 import { unreachable } from '@dsys/codec';
 import type { Position } from '@dsys/wal';
-import type { BaseSnapshot } from '../checkpoints/state.js';
-import { RECORDED_VERSION } from '../codec/limits.js';
-import type { Request } from '../message.js';
-import { bodyOf, hasBody } from '../ordering/batches.js';
-import type { PbftState, Slot } from '../state.js';
-import type { Outputs } from '../types.js';
-import type { PbftRecord } from './record.js';
-import type { PendingWrite } from './state.js';
+import type { BaseSnapshot } from '../checkpoints/state.ts';
+import { RECORDED_VERSION } from '../codec/limits.ts';
+import type { Request } from '../message.ts';
+import { bodyOf, hasBody } from '../ordering/batches.ts';
+import type { PbftState, Slot } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import type { PbftRecord } from './record.ts';
+import type { PendingWrite } from './state.ts';
 
 /**
  * Whether a write must be attempted even on a full disk. Identity, view and transition records are small, and a checkpoint frees

@@ -1,7 +1,7 @@
 /** The log records of a replica. Recovery replays them in order, and the highest view wins for each slot. */
 import type { Identity } from '@dsys/core';
-import type { Certificate, InEpoch, NewView, Request, StableCheckpoint, Vote } from '../message.js';
-import type { CheckpointId, Transition } from '../reconfiguration/types.js';
+import type { Certificate, InEpoch, NewView, Request, StableCheckpoint, Vote } from '../message.ts';
+import type { CheckpointId, Transition } from '../reconfiguration/types.ts';
 
 /** A record in a replica's log. The replica's own signatures are stored as zeros and recomputed when they are sent. */
 export type PbftRecord = InEpoch &

@@ -2,21 +2,21 @@
 import { BrandedError, outOfRange, resolveOptions } from '@dsys/codec';
 import { type Identity, isSameIdentity, type Recovered, type Recovery, WrongDisk } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { broadcastStatus } from '../checkpoints/catch-up.js';
-import { type Cluster, checkpointSlotsOf } from '../cluster.js';
-import { PbftCore } from '../core.js';
-import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.js';
-import { execute } from '../ordering/execution.js';
-import { advance } from '../ordering/normal-case.js';
-import { endOf, slotUpTo } from '../ordering/slots.js';
-import { nextCluster } from '../reconfiguration/change.js';
-import { asBase, isMember, withEpoch } from '../reconfiguration/epoch-change.js';
-import type { Transition } from '../reconfiguration/types.js';
-import { lowWatermark, type PbftState, slotAt } from '../state.js';
-import type { Outputs, PbftTypes } from '../types.js';
-import { adoptProposals, sendViewChange } from '../view-change/view-change.js';
-import { write } from './durability.js';
-import { type ReplayedSlot, type ReplayedState, replay } from './replay.js';
+import { broadcastStatus } from '../checkpoints/catch-up.ts';
+import { type Cluster, checkpointSlotsOf } from '../cluster.ts';
+import { PbftCore } from '../core.ts';
+import { PBFT_OPTION_NAMES, PBFT_SUGGESTIONS, type PbftOptions, withDefaults } from '../options.ts';
+import { execute } from '../ordering/execution.ts';
+import { advance } from '../ordering/normal-case.ts';
+import { endOf, slotUpTo } from '../ordering/slots.ts';
+import { nextCluster } from '../reconfiguration/change.ts';
+import { asBase, isMember, withEpoch } from '../reconfiguration/epoch-change.ts';
+import type { Transition } from '../reconfiguration/types.ts';
+import { lowWatermark, type PbftState, slotAt } from '../state.ts';
+import type { Outputs, PbftTypes } from '../types.ts';
+import { adoptProposals, sendViewChange } from '../view-change/view-change.ts';
+import { write } from './durability.ts';
+import { type ReplayedSlot, type ReplayedState, replay } from './replay.ts';
 
 /** The storage was initialized for a cluster with the same name but different replicas, keys or limits. */
 export class OtherCluster extends BrandedError {

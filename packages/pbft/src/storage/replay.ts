@@ -2,13 +2,13 @@ import { BrandedError } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { readLog } from '@dsys/core/format';
 import type { Position, StoredRecord } from '@dsys/wal';
-import type { BaseSnapshot } from '../checkpoints/state.js';
-import { RECORD_VERSION } from '../codec/limits.js';
-import { decodeRecord, isNewerRecord } from '../codec/records.js';
-import type { Certificate, NewView, Request, StableCheckpoint, Vote } from '../message.js';
-import type { FinalSnapshot } from '../reconfiguration/state.js';
-import type { Transition } from '../reconfiguration/types.js';
-import type { PbftRecord } from './record.js';
+import type { BaseSnapshot } from '../checkpoints/state.ts';
+import { RECORD_VERSION } from '../codec/limits.ts';
+import { decodeRecord, isNewerRecord } from '../codec/records.ts';
+import type { Certificate, NewView, Request, StableCheckpoint, Vote } from '../message.ts';
+import type { FinalSnapshot } from '../reconfiguration/state.ts';
+import type { Transition } from '../reconfiguration/types.ts';
+import type { PbftRecord } from './record.ts';
 
 /** The log has records in a format that only a newer release can read. */
 export class NewerDisk extends BrandedError {

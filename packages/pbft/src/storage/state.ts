@@ -1,9 +1,9 @@
 /** The state of the write-ahead log. */
 import type { Identity } from '@dsys/core';
 import type { Position } from '@dsys/wal';
-import type { BaseSnapshot } from '../checkpoints/state.js';
-import type { FinalSnapshot } from '../reconfiguration/state.js';
-import type { Transition } from '../reconfiguration/types.js';
+import type { BaseSnapshot } from '../checkpoints/state.ts';
+import type { FinalSnapshot } from '../reconfiguration/state.ts';
+import type { Transition } from '../reconfiguration/types.ts';
 
 /**
  * The fields that `storage/` adds to the state.

@@ -1,9 +1,9 @@
 /** Computes and validates the contents of a NEW-VIEW (PBFT §4.4). The primary and the backups use the same rules. */
 
-import { isPrepared, isStable } from '../authentication/certificates.js';
-import { EMPTY_DIGEST } from '../authentication/digest.js';
-import type { Cluster } from '../cluster.js';
-import type { Certificate, NewView, Proposal, StableCheckpoint, ViewChange } from '../message.js';
+import { isPrepared, isStable } from '../authentication/certificates.ts';
+import { EMPTY_DIGEST } from '../authentication/digest.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Certificate, NewView, Proposal, StableCheckpoint, ViewChange } from '../message.ts';
 
 /** Whether a VIEW-CHANGE has valid certificates for its checkpoint and for every slot that it lists as prepared. */
 export function isValidViewChange(cluster: Cluster, { view, replica, stable, prepared }: ViewChange): boolean {

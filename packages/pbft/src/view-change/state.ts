@@ -1,5 +1,5 @@
 /** The state for suspicions and the adaptive view change timeout. */
-import type { Suspicion } from '../message.js';
+import type { Suspicion } from '../message.ts';
 
 /**
  * The fields that `view-change/` adds to the state.

@@ -6,10 +6,10 @@
  * `docs/decisions/0076-pbft-suspicions-and-vouches.md` has the full rules and their reasons.
  */
 
-import { type Suspicion, UNSIGNED } from '../message.js';
-import { type PbftState, peersOf } from '../state.js';
-import type { Outputs } from '../types.js';
-import { hasQuorumJoined, leaveIfRequested } from './view-change.js';
+import { type Suspicion, UNSIGNED } from '../message.ts';
+import { type PbftState, peersOf } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { hasQuorumJoined, leaveIfRequested } from './view-change.ts';
 
 /** Broadcasts a suspicion of the current primary. It restricts nothing, so it needs no log record. */
 export function suspect(s: PbftState, now: number, out: Outputs): void {

@@ -9,10 +9,10 @@
  * and a slow local disk.
  */
 
-import type { Certificate, Request } from '../message.js';
-import type { Settings } from '../options.js';
-import { slowTransferMs } from '../slow-link.js';
-import { isPrimary, lowWatermark, mayVote, type PbftState } from '../state.js';
+import type { Certificate, Request } from '../message.ts';
+import type { Settings } from '../options.ts';
+import { slowTransferMs } from '../slow-link.ts';
+import { isPrimary, lowWatermark, mayVote, type PbftState } from '../state.ts';
 
 /**
  * Caps the backoff for all three reasons together. Otherwise, after an outage of hours, a faulty primary would also get

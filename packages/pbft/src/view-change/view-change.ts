@@ -9,16 +9,16 @@
  */
 
 import { assert } from '@dsys/codec';
-import { adoptStable } from '../checkpoints/checkpoints.js';
-import { primaryOf } from '../cluster.js';
-import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from '../message.js';
-import { forwardToNewPrimary } from '../ordering/forwarding.js';
-import { acceptProposal, advance } from '../ordering/normal-case.js';
-import { dropReplays, requeuePending } from '../ordering/requests.js';
-import { isPrimary, lowWatermark, type PbftState, peersOf, slotAt } from '../state.js';
-import type { Outputs } from '../types.js';
-import { highestStable, isValidNewView, isValidViewChange, proposalsFrom } from './new-view.js';
-import { backOffIfOverloaded, newViewTimeout, resetTimer } from './timeouts.js';
+import { adoptStable } from '../checkpoints/checkpoints.ts';
+import { primaryOf } from '../cluster.ts';
+import { type Certificate, type NewView, UNSIGNED, type ViewChange, type Vote } from '../message.ts';
+import { forwardToNewPrimary } from '../ordering/forwarding.ts';
+import { acceptProposal, advance } from '../ordering/normal-case.ts';
+import { dropReplays, requeuePending } from '../ordering/requests.ts';
+import { isPrimary, lowWatermark, type PbftState, peersOf, slotAt } from '../state.ts';
+import type { Outputs } from '../types.ts';
+import { highestStable, isValidNewView, isValidViewChange, proposalsFrom } from './new-view.ts';
+import { backOffIfOverloaded, newViewTimeout, resetTimer } from './timeouts.ts';
 
 /** Number of past NEW-VIEWs that are kept as evidence. */
 const PAST_VIEWS = 8;

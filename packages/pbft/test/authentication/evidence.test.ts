@@ -4,11 +4,11 @@
  */
 import { replay, runOf, simulate } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { twoLiars } from '../../sim/byzantine.systems.js';
-import { clusterOf, RUN } from '../../sim/cluster.js';
-import { stateOf } from '../../sim/monitors.js';
-import { isTrue, symbolic } from '../../sim/symbolic.js';
-import { viewChangeText, voteText } from '../../src/authentication/statement.js';
+import { twoLiars } from '../../sim/byzantine.systems.ts';
+import { clusterOf, RUN } from '../../sim/cluster.ts';
+import { stateOf } from '../../sim/monitors.ts';
+import { isTrue, symbolic } from '../../sim/symbolic.ts';
+import { viewChangeText, voteText } from '../../src/authentication/statement.ts';
 import {
   checkCluster,
   type EquivocationProof,
@@ -17,8 +17,8 @@ import {
   statementsOf,
   UNSIGNED,
   verifyEquivocation,
-} from '../../src/index.js';
-import { Harness } from '../harness.js';
+} from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 const cluster = checkCluster(clusterOf(4));
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { requestDigest } from '../../src/authentication/digest.js';
-import { isSmall } from '../../src/authentication/object-cache.js';
-import { checkCluster } from '../../src/cluster.js';
-import { clusterOf } from '../samples.js';
+import { requestDigest } from '../../src/authentication/digest.ts';
+import { isSmall } from '../../src/authentication/object-cache.ts';
+import { checkCluster } from '../../src/cluster.ts';
+import { clusterOf } from '../samples.ts';
 
 test('requests that collide in the cache get their own digests, in any order', () => {
   const cluster = checkCluster(clusterOf(4));

@@ -1,9 +1,9 @@
 /** Each statement has a distinct signed payload, and a frame is rejected if any of its signatures is invalid. */
 import { expect, test } from 'vitest';
-import { guardOf, isTrue, signRequest } from '../../sim/symbolic.js';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { checkCluster, type PbftMessage, signaturesIn, UNSIGNED } from '../../src/index.js';
-import { clusterOf } from '../samples.js';
+import { guardOf, isTrue, signRequest } from '../../sim/symbolic.ts';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { checkCluster, type PbftMessage, signaturesIn, UNSIGNED } from '../../src/index.ts';
+import { clusterOf } from '../samples.ts';
 
 const cluster = checkCluster(clusterOf(4));
 const digest = 'cd'.repeat(32);

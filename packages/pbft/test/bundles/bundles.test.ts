@@ -2,18 +2,18 @@
 import { toHex } from '@dsys/scenario-kit/formats';
 import { requestReply } from '@dsys/transport';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { bundledAs, guardOf, signAs, signBundle } from '../../sim/symbolic.js';
-import { requestDigest } from '../../src/authentication/digest.js';
-import type { PbftClient } from '../../src/clients/index.js';
-import { decodeReply } from '../../src/clients/wire-format.js';
-import { decodeRequests, encodeBundle } from '../../src/codec/bundles.js';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import type { PbftNodeOptions } from '../../src/driver/index.js';
-import { bundleText, checkCluster, encodeRequest, type Request, signaturesIn, UNSIGNED } from '../../src/index.js';
+import { bundledAs, guardOf, signAs, signBundle } from '../../sim/symbolic.ts';
+import { requestDigest } from '../../src/authentication/digest.ts';
+import type { PbftClient } from '../../src/clients/index.ts';
+import { decodeReply } from '../../src/clients/wire-format.ts';
+import { decodeRequests, encodeBundle } from '../../src/codec/bundles.ts';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import type { PbftNodeOptions } from '../../src/driver/index.ts';
+import { bundleText, checkCluster, encodeRequest, type Request, signaturesIn, UNSIGNED } from '../../src/index.ts';
 import frozen from '../codec/frozen-v3.json' with { type: 'json' };
-import { Harness } from '../harness.js';
-import { bytes, Cluster, clusterOf, keyOf, Ledger, textOf } from '../node-parts.js';
-import { clusterOf as frozenCluster } from '../samples.js';
+import { Harness } from '../harness.ts';
+import { bytes, Cluster, clusterOf, keyOf, Ledger, textOf } from '../node-parts.ts';
+import { clusterOf as frozenCluster } from '../samples.ts';
 
 const cluster = checkCluster(frozenCluster(4));
 const at = (...timestamps: number[]) =>

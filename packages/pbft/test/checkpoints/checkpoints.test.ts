@@ -1,7 +1,7 @@
 /** Checkpoints (PBFT §4.3). */
 import { expect, test } from 'vitest';
-import type { PbftMessage } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import type { PbftMessage } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 test('the window stalls while snapshots fail, and advances once they succeed', () => {
   const harness = new Harness({ checkpointSlots: 2 }, { viewChangeTimeoutMs: 100_000, resendMs: 100 });

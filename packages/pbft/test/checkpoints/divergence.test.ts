@@ -1,9 +1,9 @@
 /** Replicas whose snapshots differ. */
 import { expect, test } from 'vitest';
-import { divergenceOf } from '../../src/checkpoints/checkpoints.js';
-import { healthOf } from '../../src/driver/health.js';
-import { PbftCore, type PbftState, StateDiverged, UNSIGNED } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import { divergenceOf } from '../../src/checkpoints/checkpoints.ts';
+import { healthOf } from '../../src/driver/health.ts';
+import { PbftCore, type PbftState, StateDiverged, UNSIGNED } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 /** n1 has taken its snapshot at slot 2, and has not received any other replica's checkpoint. */
 function atCheckpoint() {

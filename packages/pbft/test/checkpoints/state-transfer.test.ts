@@ -1,7 +1,7 @@
 /** State transfer from replicas that may be Byzantine. */
 import { expect, test } from 'vitest';
-import type { PbftMessage } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import type { PbftMessage } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 const FIRST = ['n1', 'n2', 'n3'];
 const TIMES = { viewChangeTimeoutMs: 1_000, resendMs: 10 };

@@ -1,14 +1,14 @@
 /** The client against real reply caches. Each test controls the order of execution and which replies are lost. */
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { PbftClient } from '../../src/clients/index.js';
-import { medianReply } from '../../src/clients/probe.js';
-import { encodeReply, type Reply } from '../../src/clients/wire-format.js';
-import { decodeRequest } from '../../src/codec/messages.js';
-import type { Request } from '../../src/message.js';
-import { encodeOutcome } from '../../src/reply-cache/results.js';
-import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.js';
-import { bytes, clusterOf, keyOf, textOf } from '../node-parts.js';
+import { PbftClient } from '../../src/clients/index.ts';
+import { medianReply } from '../../src/clients/probe.ts';
+import { encodeReply, type Reply } from '../../src/clients/wire-format.ts';
+import { decodeRequest } from '../../src/codec/messages.ts';
+import type { Request } from '../../src/message.ts';
+import { encodeOutcome } from '../../src/reply-cache/results.ts';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.ts';
+import { bytes, clusterOf, keyOf, textOf } from '../node-parts.ts';
 
 const cluster = clusterOf(4);
 const REJECTED: Reply = { type: 'refused', view: 0, reason: 'not-signed' };

@@ -1,7 +1,7 @@
 import { systemClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test } from 'vitest';
-import { BroadcastDelay } from '../../src/clients/broadcast-delay.js';
-import { bytes, Cluster } from '../node-parts.js';
+import { BroadcastDelay } from '../../src/clients/broadcast-delay.ts';
+import { bytes, Cluster } from '../node-parts.ts';
 
 test.each([
   { latencies: [], ms: 500 },

@@ -1,7 +1,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { Bundler } from '../../src/clients/bundler.js';
-import { encodeResults } from '../../src/clients/wire-format.js';
+import { Bundler } from '../../src/clients/bundler.ts';
+import { encodeResults } from '../../src/clients/wire-format.ts';
 
 test('the pause after a failed bundle doubles up to 30 s, and a successful bundle resets it', async () => {
   const clock = new ManualClock();

@@ -1,15 +1,15 @@
 /** The reply cache, and the client's reply tally and timestamps. */
 import { below, pick, seededRandom } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { clientMachine } from '../../sim/client-machine.js';
-import { Tally } from '../../src/clients/tally.js';
-import { SPAN, Timestamps } from '../../src/clients/timestamps.js';
-import { decodeReply, encodeReply, type Reply } from '../../src/clients/wire-format.js';
-import { decodeOutcome, encodeOutcome } from '../../src/reply-cache/results.js';
-import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.js';
-import { withClients } from '../../src/reply-cache/with-clients.js';
-import type { PbftEntry } from '../../src/types.js';
-import { bytes, Ledger, textOf } from '../node-parts.js';
+import { clientMachine } from '../../sim/client-machine.ts';
+import { Tally } from '../../src/clients/tally.ts';
+import { SPAN, Timestamps } from '../../src/clients/timestamps.ts';
+import { decodeReply, encodeReply, type Reply } from '../../src/clients/wire-format.ts';
+import { decodeOutcome, encodeOutcome } from '../../src/reply-cache/results.ts';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.ts';
+import { withClients } from '../../src/reply-cache/with-clients.ts';
+import type { PbftEntry } from '../../src/types.ts';
+import { bytes, Ledger, textOf } from '../node-parts.ts';
 
 let index = 0;
 const entry = (timestamp: number, operation = `${timestamp}`, client = 'alice'): PbftEntry => ({

@@ -1,8 +1,8 @@
 import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { PbftClient } from '../../src/clients/index.js';
-import { bytes, clusterOf, keyOf } from '../node-parts.js';
+import { PbftClient } from '../../src/clients/index.ts';
+import { bytes, clusterOf, keyOf } from '../node-parts.ts';
 
 test('pending and later requests of a closed client name the client, and not the replicas', async () => {
   const transport = memoryNetwork().join('client');

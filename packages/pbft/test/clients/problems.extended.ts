@@ -7,8 +7,8 @@ import { portOf } from '@dsys/machine-kit/ports';
 import { openWebSocket } from '@dsys/transport/websocket';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { clientCredentials, PbftClient } from '../../src/clients/index.js';
-import { SigningKey } from '../../src/keys/index.js';
+import { clientCredentials, PbftClient } from '../../src/clients/index.ts';
+import { SigningKey } from '../../src/keys/index.ts';
 
 const [key, ...keys] = [1, 2, 3, 4, 5].map((n) => SigningKey.from(new Uint8Array(32).fill(n)));
 const cluster = { name: 'ledger', replicas: keys.map((each, i) => ({ id: `n${i}`, publicKey: `${each.publicKey}` })) };

@@ -1,11 +1,11 @@
 import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { expect, test, vi } from 'vitest';
-import { PbftClient } from '../../src/clients/index.js';
-import { encodeReply, encodeResults } from '../../src/clients/wire-format.js';
-import { BUNDLE_VERSION } from '../../src/codec/limits.js';
-import { encodeOutcome } from '../../src/reply-cache/results.js';
-import { bytes, clusterOf, keyOf } from '../node-parts.js';
+import { PbftClient } from '../../src/clients/index.ts';
+import { encodeReply, encodeResults } from '../../src/clients/wire-format.ts';
+import { BUNDLE_VERSION } from '../../src/codec/limits.ts';
+import { encodeOutcome } from '../../src/reply-cache/results.ts';
+import { bytes, clusterOf, keyOf } from '../node-parts.ts';
 
 const resultOf = (result: Uint8Array) => encodeReply({ type: 'result', view: 0, bytes: result });
 

@@ -1,10 +1,10 @@
 /** Byte-level fuzzing of the largest messages and records. */
 import { codecLaws } from '@dsys/codec/testing';
 import { test } from 'vitest';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { decodeRecord, encodeRecords } from '../../src/codec/records.js';
-import { checkCluster, type PbftMessage, type PbftRecord } from '../../src/index.js';
-import { clusterOf, MESSAGES, RECORDS } from '../samples.js';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
+import { checkCluster, type PbftMessage, type PbftRecord } from '../../src/index.ts';
+import { clusterOf, MESSAGES, RECORDS } from '../samples.ts';
 
 const cluster = checkCluster(clusterOf(4));
 

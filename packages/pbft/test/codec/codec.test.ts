@@ -1,8 +1,8 @@
 import { describeFormat, toHex } from '@dsys/scenario-kit/formats';
 import { expect, test } from 'vitest';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { decodeRecord, encodeRecords } from '../../src/codec/records.js';
-import { checkCluster, type PbftMessage, type PbftRecord } from '../../src/index.js';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
+import { checkCluster, type PbftMessage, type PbftRecord } from '../../src/index.ts';
 import {
   clusterOf,
   MESSAGES,
@@ -15,7 +15,7 @@ import {
   textsOf,
   textsOfVersion2,
   textsOfVersion3,
-} from '../samples.js';
+} from '../samples.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
 import frozen2 from './frozen-v2.json' with { type: 'json' };
 import frozen3 from './frozen-v3.json' with { type: 'json' };

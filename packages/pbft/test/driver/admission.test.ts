@@ -1,7 +1,7 @@
 /** Admission control. The view change timeout is 2 s, so a period has 500 ms. */
 import { expect, test } from 'vitest';
-import { Admission, type Call, MIN_WINDOW, workOf } from '../../src/driver/admission.js';
-import { requestOf } from '../rules/replica.js';
+import { Admission, type Call, MIN_WINDOW, workOf } from '../../src/driver/admission.ts';
+import { requestOf } from '../rules/replica.ts';
 
 /** Admission for calls of which four fill the minimum window. */
 class Endpoint {

@@ -1,16 +1,16 @@
 /** The authenticator signs its own replica's statements, accepts valid frames and rejects all others. */
 import { describe, expect, test } from 'vitest';
-import { findEquivocations, verifyEquivocation } from '../../src/authentication/evidence.js';
-import { requestText, voteText } from '../../src/authentication/statement.js';
-import { checkCluster } from '../../src/cluster.js';
-import { encodeMessage } from '../../src/codec/messages.js';
-import { PbftAuthenticator } from '../../src/driver/authenticator.js';
-import { ClientKeys } from '../../src/driver/client-keys.js';
-import { SignatureCache } from '../../src/driver/signature-cache.js';
-import type { Signed } from '../../src/driver/verifiers.js';
-import { verifyClaim } from '../../src/keys/index.js';
-import { type PbftMessage, type Request, UNSIGNED } from '../../src/message.js';
-import { bytes, clusterOf, keyOf } from '../node-parts.js';
+import { findEquivocations, verifyEquivocation } from '../../src/authentication/evidence.ts';
+import { requestText, voteText } from '../../src/authentication/statement.ts';
+import { checkCluster } from '../../src/cluster.ts';
+import { encodeMessage } from '../../src/codec/messages.ts';
+import { PbftAuthenticator } from '../../src/driver/authenticator.ts';
+import { ClientKeys } from '../../src/driver/client-keys.ts';
+import { SignatureCache } from '../../src/driver/signature-cache.ts';
+import type { Signed } from '../../src/driver/verifiers.ts';
+import { verifyClaim } from '../../src/keys/index.ts';
+import { type PbftMessage, type Request, UNSIGNED } from '../../src/message.ts';
+import { bytes, clusterOf, keyOf } from '../node-parts.ts';
 
 const cluster = checkCluster(clusterOf(4));
 const client = keyOf(9);

@@ -1,7 +1,7 @@
 /** Votes that arrive after their quorum is complete are not verified. All other votes are. */
 import { expect, test } from 'vitest';
-import { LateVotes } from '../../src/driver/late-votes.js';
-import { Replica, signature } from '../rules/replica.js';
+import { LateVotes } from '../../src/driver/late-votes.ts';
+import { Replica, signature } from '../rules/replica.ts';
 
 const FRAME = Uint8Array.of(1);
 const SKIPPED = Uint8Array.of(2);

@@ -1,7 +1,7 @@
 /** Overload in virtual time. The cluster executes about 1,000 requests per second, and the seed is fixed. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { SignatureCache } from '../../src/driver/signature-cache.js';
-import { LoadedCluster } from './overload.js';
+import { SignatureCache } from '../../src/driver/signature-cache.ts';
+import { LoadedCluster } from './overload.ts';
 
 const OPTIONS = { timeout: 600_000 };
 

@@ -7,12 +7,12 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork, type WatchedTransport } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { onTestFinished, vi } from 'vitest';
-import { symbolic } from '../../sim/symbolic.js';
-import { PbftClient } from '../../src/clients/index.js';
-import { decodeMessage } from '../../src/codec/messages.js';
-import { PbftNode, serveClients } from '../../src/driver/index.js';
-import { PublicKey, SigningKey } from '../../src/keys/index.js';
-import { clusterOf, keyOf } from '../node-parts.js';
+import { symbolic } from '../../sim/symbolic.ts';
+import { PbftClient } from '../../src/clients/index.ts';
+import { decodeMessage } from '../../src/codec/messages.ts';
+import { PbftNode, serveClients } from '../../src/driver/index.ts';
+import { PublicKey, SigningKey } from '../../src/keys/index.ts';
+import { clusterOf, keyOf } from '../node-parts.ts';
 
 /** Processor time in milliseconds. With these costs, the cluster executes about 4,000 bundled requests per second. */
 const COST_MS = { verify: 0.1, sign: 0.04, frame: 0.03, byte: 0.0005 };

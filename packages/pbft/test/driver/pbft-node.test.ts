@@ -2,13 +2,13 @@
 import { requestReply } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { requestText } from '../../src/authentication/statement.js';
-import { decodeReply } from '../../src/clients/wire-format.js';
-import { checkCluster } from '../../src/cluster.js';
-import { encodeRequest } from '../../src/codec/messages.js';
-import { PbftNode, type PbftNodeOptions } from '../../src/driver/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
-import { bytes, Cluster, clusterOf, keyOf, Ledger, textOf } from '../node-parts.js';
+import { requestText } from '../../src/authentication/statement.ts';
+import { decodeReply } from '../../src/clients/wire-format.ts';
+import { checkCluster } from '../../src/cluster.ts';
+import { encodeRequest } from '../../src/codec/messages.ts';
+import { PbftNode, type PbftNodeOptions } from '../../src/driver/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
+import { bytes, Cluster, clusterOf, keyOf, Ledger, textOf } from '../node-parts.ts';
 
 const clusters: Cluster[] = [];
 function cluster(of?: ConstructorParameters<typeof Cluster>[0]): Cluster {

@@ -1,6 +1,6 @@
 /** How long the cache of signatures keeps a value. */
 import { expect, test } from 'vitest';
-import { Recent } from '../../src/driver/recent.js';
+import { Recent } from '../../src/driver/recent.ts';
 
 /** With its overhead, an entry counts as 64 KiB. */
 const TEXT = new Uint8Array(2 ** 16 - 300);

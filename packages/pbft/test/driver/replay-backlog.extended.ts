@@ -1,10 +1,10 @@
 /** Faulty clients fill the backup n2 with replays, and the Byzantine n4 vouches for them. */
 import { expect, test } from 'vitest';
-import { symbolic } from '../../sim/symbolic.js';
-import { vouchText } from '../../src/authentication/statement.js';
-import { UNSIGNED } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { isolating, settleWith } from '../view-change/timeouts.js';
+import { symbolic } from '../../sim/symbolic.ts';
+import { vouchText } from '../../src/authentication/statement.ts';
+import { UNSIGNED } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { isolating, settleWith } from '../view-change/timeouts.ts';
 
 test('a backlog of vouched replays at one backup causes no suspicion of an honest primary', () => {
   const harness = new Harness({}, { viewChangeTimeoutMs: 1_200 });

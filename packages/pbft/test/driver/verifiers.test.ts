@@ -3,8 +3,8 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { bytesToNumberLE, numberToBytesLE } from '@noble/curves/utils.js';
 import { sha512 } from '@noble/hashes/sha2.js';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { type Signed, Verifiers } from '../../src/driver/verifiers.js';
-import { PublicKey, SigningKey } from '../../src/keys/index.js';
+import { type Signed, Verifiers } from '../../src/driver/verifiers.ts';
+import { PublicKey, SigningKey } from '../../src/keys/index.ts';
 
 const keys = [1, 2, 3].map((fill) => SigningKey.from(new Uint8Array(32).fill(fill)));
 /** Returns `count` signatures. The ones at the indexes in `bad` are invalid. */

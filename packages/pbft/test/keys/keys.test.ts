@@ -4,10 +4,10 @@ import { inspect } from 'node:util';
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
 import { describe, expect, test } from 'vitest';
-import { checkPoint, portableEd25519 } from '../../src/keys/ed25519.js';
-import { PublicKey, SigningKey } from '../../src/keys/index.js';
-import { nativeEd25519 } from '../../src/keys/native.js';
-import { PUBLISHED, RFC_8032 } from './ed25519-edges.js';
+import { checkPoint, portableEd25519 } from '../../src/keys/ed25519.ts';
+import { PublicKey, SigningKey } from '../../src/keys/index.ts';
+import { nativeEd25519 } from '../../src/keys/native.ts';
+import { PUBLISHED, RFC_8032 } from './ed25519-edges.ts';
 
 const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));
 const { Point } = ed25519;

@@ -1,18 +1,18 @@
 /** Regression tests for known PBFT bugs in slots, certificates and persistence. The IDs refer to `mutants.ts`. */
 import { snapshotInfo } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { isPrepared, isQuorum, isStable } from '../../src/authentication/certificates.js';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
+import { isPrepared, isQuorum, isStable } from '../../src/authentication/certificates.ts';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
 import {
   checkCluster,
   largestMessageBytes,
   type PbftMessage,
   type StableCheckpoint,
   UNSIGNED,
-} from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { clusterOf } from '../samples.js';
-import { leaveView } from '../view-change/timeouts.js';
+} from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { clusterOf } from '../samples.ts';
+import { leaveView } from '../view-change/timeouts.ts';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 const digest = 'ab'.repeat(32);

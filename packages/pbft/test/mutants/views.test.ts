@@ -1,9 +1,9 @@
 /** Regression tests for known PBFT bugs in view changes. The IDs refer to `mutants.ts`. */
 import { expect, test } from 'vitest';
-import { EMPTY_DIGEST } from '../../src/authentication/digest.js';
-import { type NewView, UNSIGNED, type ViewChange } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { leaveView, runFor, viewsOf } from '../view-change/timeouts.js';
+import { EMPTY_DIGEST } from '../../src/authentication/digest.ts';
+import { type NewView, UNSIGNED, type ViewChange } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { leaveView, runFor, viewsOf } from '../view-change/timeouts.ts';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 const TIMEOUTS = { viewChangeTimeoutMs: 100, resendMs: 100 };

@@ -1,10 +1,10 @@
 /** Liveness with a Byzantine replica or client. */
 import { expect, test } from 'vitest';
-import type { PbftMessage } from '../../src/index.js';
-import { bodyOf } from '../../src/ordering/batches.js';
-import { clearResults } from '../../src/ordering/recent-results.js';
-import { Harness } from '../harness.js';
-import { leaveView } from '../view-change/timeouts.js';
+import type { PbftMessage } from '../../src/index.ts';
+import { bodyOf } from '../../src/ordering/batches.ts';
+import { clearResults } from '../../src/ordering/recent-results.ts';
+import { Harness } from '../harness.ts';
+import { leaveView } from '../view-change/timeouts.ts';
 
 const FIRST = ['n1', 'n2', 'n3'];
 

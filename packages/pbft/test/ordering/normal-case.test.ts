@@ -1,7 +1,7 @@
 /** The normal case (PBFT §4.2). */
 import { expect, test } from 'vitest';
-import { UNSIGNED } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import { UNSIGNED } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 test.each([
   [4, 24],

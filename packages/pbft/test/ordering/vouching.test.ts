@@ -1,12 +1,12 @@
 /** Requests that only some replicas accept. */
 import { expect, test } from 'vitest';
-import { guardOf, signRequest, symbolic } from '../../sim/symbolic.js';
-import { batchDigest, requestDigest } from '../../src/authentication/digest.js';
-import { vouchText } from '../../src/authentication/statement.js';
-import { type PbftMessage, pbft, signaturesIn, UNSIGNED, type Vouch } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { clusterOf } from '../samples.js';
-import { isolating, type Loss, runFor, viewsOf } from '../view-change/timeouts.js';
+import { guardOf, signRequest, symbolic } from '../../sim/symbolic.ts';
+import { batchDigest, requestDigest } from '../../src/authentication/digest.ts';
+import { vouchText } from '../../src/authentication/statement.ts';
+import { type PbftMessage, pbft, signaturesIn, UNSIGNED, type Vouch } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { clusterOf } from '../samples.ts';
+import { isolating, type Loss, runFor, viewsOf } from '../view-change/timeouts.ts';
 
 const { encodeMessage } = pbft(clusterOf(4));
 

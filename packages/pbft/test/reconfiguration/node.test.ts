@@ -3,23 +3,23 @@ import { joinBytes } from '@dsys/codec';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { MemoryDisk, openMemory, SnapshotDigest } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { checkpointText } from '../../src/authentication/statement.js';
-import { PbftClient } from '../../src/clients/index.js';
-import { encodeReply, watchedEpoch } from '../../src/clients/wire-format.js';
-import { encodeAs, TRANSITION } from '../../src/codec/reconfiguration.js';
-import { encodeBackupHead } from '../../src/driver/backup-file.js';
-import { openBackup, PbftNode, restoreReplica } from '../../src/driver/index.js';
+import { checkpointText } from '../../src/authentication/statement.ts';
+import { PbftClient } from '../../src/clients/index.ts';
+import { encodeReply, watchedEpoch } from '../../src/clients/wire-format.ts';
+import { encodeAs, TRANSITION } from '../../src/codec/reconfiguration.ts';
+import { encodeBackupHead } from '../../src/driver/backup-file.ts';
+import { openBackup, PbftNode, restoreReplica } from '../../src/driver/index.ts';
 import {
   type Approval,
   type ConfigurationChange,
   checkCluster,
   decodeRequest,
   type Transition,
-} from '../../src/index.js';
-import { approveChange, verifyHistory } from '../../src/keys/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
-import { encodeOutcome } from '../../src/reply-cache/results.js';
-import { bytes, Cluster, clusterOf, keyOf } from '../node-parts.js';
+} from '../../src/index.ts';
+import { approveChange, verifyHistory } from '../../src/keys/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
+import { encodeOutcome } from '../../src/reply-cache/results.ts';
+import { bytes, Cluster, clusterOf, keyOf } from '../node-parts.ts';
 
 const publicKeyOf = (n: number) => `${keyOf(n).publicKey}`;
 const OF = clusterOf(4, { checkpointSlots: 4 });

@@ -1,7 +1,7 @@
 /** Crashes replicas after each write and each message of a reconfiguration. */
 import { expect, test } from 'vitest';
-import { encodeRequest } from '../../src/index.js';
-import { all, approved, ROTATE_N2, started } from '../epochs.js';
+import { encodeRequest } from '../../src/index.ts';
+import { all, approved, ROTATE_N2, started } from '../epochs.ts';
 
 test.each([
   ['all replicas', ['n1', 'n2', 'n3']],

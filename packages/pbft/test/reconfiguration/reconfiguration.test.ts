@@ -2,14 +2,14 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { signRequest } from '../../sim/symbolic.js';
-import { isStable } from '../../src/authentication/certificates.js';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { encodeRecords } from '../../src/codec/records.js';
-import { type PbftMessage, pbft, type Request, type Transition, UNSIGNED } from '../../src/index.js';
-import { isValidViewChange } from '../../src/view-change/new-view.js';
-import { all, approved, type Epochs, keyOf, ROTATE_N2, started } from '../epochs.js';
-import { clusterOf } from '../samples.js';
+import { signRequest } from '../../sim/symbolic.ts';
+import { isStable } from '../../src/authentication/certificates.ts';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { encodeRecords } from '../../src/codec/records.ts';
+import { type PbftMessage, pbft, type Request, type Transition, UNSIGNED } from '../../src/index.ts';
+import { isValidViewChange } from '../../src/view-change/new-view.ts';
+import { all, approved, type Epochs, keyOf, ROTATE_N2, started } from '../epochs.ts';
+import { clusterOf } from '../samples.ts';
 
 const ROTATE_N3 = { replaceReplica: { id: 'n3', publicKey: keyOf(13) } };
 

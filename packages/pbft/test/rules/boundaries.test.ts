@@ -1,20 +1,20 @@
 /** PBFT rules at their boundaries. Where a state takes many steps to reach, the test edits a copy of one. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { requestDigest } from '../../src/authentication/digest.js';
-import { broadcastStatus } from '../../src/checkpoints/catch-up.js';
-import type { PbftEntry, PbftRecord } from '../../src/index.js';
-import { fitting, onRequests } from '../../src/ordering/requests.js';
-import { enterEpoch } from '../../src/reconfiguration/epoch-change.js';
-import { ClientTable } from '../../src/reply-cache/table.js';
-import { type PbftState, slotAt } from '../../src/state.js';
-import { onPersisted, write } from '../../src/storage/durability.js';
-import type { PendingWrite } from '../../src/storage/state.js';
-import type { Outputs } from '../../src/types.js';
-import { onSuspicions } from '../../src/view-change/suspicion.js';
-import { Epochs, keyOf } from '../epochs.js';
-import { Harness } from '../harness.js';
-import { batchOf, requestOf, signature, stableOf } from './replica.js';
+import { requestDigest } from '../../src/authentication/digest.ts';
+import { broadcastStatus } from '../../src/checkpoints/catch-up.ts';
+import type { PbftEntry, PbftRecord } from '../../src/index.ts';
+import { fitting, onRequests } from '../../src/ordering/requests.ts';
+import { enterEpoch } from '../../src/reconfiguration/epoch-change.ts';
+import { ClientTable } from '../../src/reply-cache/table.ts';
+import { type PbftState, slotAt } from '../../src/state.ts';
+import { onPersisted, write } from '../../src/storage/durability.ts';
+import type { PendingWrite } from '../../src/storage/state.ts';
+import type { Outputs } from '../../src/types.ts';
+import { onSuspicions } from '../../src/view-change/suspicion.ts';
+import { Epochs, keyOf } from '../epochs.ts';
+import { Harness } from '../harness.ts';
+import { batchOf, requestOf, signature, stableOf } from './replica.ts';
 
 const copyOf = (harness: Harness | Epochs, id: string, fields: Partial<PbftState> = {}): PbftState =>
   Object.assign(harness.core(id).clone().state, fields);

@@ -1,9 +1,9 @@
 /** Bundles in the core: negotiation, admission, answers and size limits. */
 import { expect, test } from 'vitest';
-import { decodeRequests, encodeBundle } from '../../src/codec/bundles.js';
-import { versionOfKind } from '../../src/codec/messages.js';
-import type { PbftCluster, PbftOptions, Request } from '../../src/index.js';
-import { batchOf, only, Replica, requestOf, signature, stableOf } from './replica.js';
+import { decodeRequests, encodeBundle } from '../../src/codec/bundles.ts';
+import { versionOfKind } from '../../src/codec/messages.ts';
+import type { PbftCluster, PbftOptions, Request } from '../../src/index.ts';
+import { batchOf, only, Replica, requestOf, signature, stableOf } from './replica.ts';
 
 const encoded = (replica: Replica, name: string) => encodeBundle(replica.cluster, 'c1', batchOf(name), () => signature);
 const bundleOf = (replica: Replica, name: string) => [...decodeRequests(replica.cluster, encoded(replica, name))];

@@ -1,10 +1,10 @@
 /** Checkpoints (PBFT §4.3), log compaction and state transfer. */
 import { bytesOf, snapshotInfo } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { CHUNK_BYTES } from '../../src/checkpoints/checkpoints.js';
-import { readDisk, StateDiverged } from '../../src/index.js';
-import { only, Replica, requestOf, stableOf } from './replica.js';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { CHUNK_BYTES } from '../../src/checkpoints/checkpoints.ts';
+import { readDisk, StateDiverged } from '../../src/index.ts';
+import { only, Replica, requestOf, stableOf } from './replica.ts';
 
 const [SECOND, FOURTH] = [stableOf(2), stableOf(4, 'a\nb\nc\nd')];
 const LARGE = 'x'.repeat(CHUNK_BYTES + 1);

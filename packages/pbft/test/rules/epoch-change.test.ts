@@ -1,11 +1,11 @@
 /** The end of an epoch, as one replica sees it. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { healthOf } from '../../src/driver/health.js';
-import { type ConfigurationChange, pbft } from '../../src/index.js';
-import { checkChange } from '../../src/reconfiguration/change.js';
-import { approved, keyOf } from '../epochs.js';
-import { only, Replica, requestOf, signature, signers, stableOf } from './replica.js';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { healthOf } from '../../src/driver/health.ts';
+import { type ConfigurationChange, pbft } from '../../src/index.ts';
+import { checkChange } from '../../src/reconfiguration/change.ts';
+import { approved, keyOf } from '../epochs.ts';
+import { only, Replica, requestOf, signature, signers, stableOf } from './replica.ts';
 
 const REMOVAL: ConfigurationChange = { removeClients: ['c9'] };
 const { signatures: _, ...FINAL } = stableOf(2, 'a');

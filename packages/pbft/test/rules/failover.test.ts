@@ -1,7 +1,7 @@
 /** View changes long after the last checkpoint. */
 import { expect, test } from 'vitest';
-import { REPEATED_SLOTS } from '../../src/view-change/view-change.js';
-import { only, Replica, requestOf } from './replica.js';
+import { REPEATED_SLOTS } from '../../src/view-change/view-change.ts';
+import { only, Replica, requestOf } from './replica.ts';
 
 function afterSlots(executed: number, prepared = executed) {
   const replica = new Replica('n4', { checkpointSlots: 1_024 });

@@ -1,14 +1,14 @@
 /** The request that switches a service to a newer format version. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { signaturesOfRequests } from '../../src/authentication/signing.js';
-import { consentText } from '../../src/authentication/statement.js';
-import { decodeRequests, encodeBundle } from '../../src/codec/bundles.js';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { decodeRecord, encodeRecords } from '../../src/codec/records.js';
-import { isUpgrade, upgradeRequest } from '../../src/reconfiguration/format-upgrade.js';
-import { reconfigurationRequest } from '../../src/reconfiguration/request.js';
-import { Replica, signature, signers } from './replica.js';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { signaturesOfRequests } from '../../src/authentication/signing.ts';
+import { consentText } from '../../src/authentication/statement.ts';
+import { decodeRequests, encodeBundle } from '../../src/codec/bundles.ts';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
+import { isUpgrade, upgradeRequest } from '../../src/reconfiguration/format-upgrade.ts';
+import { reconfigurationRequest } from '../../src/reconfiguration/request.ts';
+import { Replica, signature, signers } from './replica.ts';
 
 const consents = (count: number) => Array.from({ length: count }, (_, i) => new Uint8Array(64).fill(i + 1));
 const UPGRADE = upgradeRequest(4, 0, consents(4));

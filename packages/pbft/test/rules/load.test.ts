@@ -1,12 +1,12 @@
 /** The rules that save work under load: the batch delay, the adaptive resend timeout and the limit on vouches. */
 import { expect, test } from 'vitest';
-import { signBundle } from '../../sim/symbolic.js';
-import { requestDigest } from '../../src/authentication/digest.js';
-import type { Request } from '../../src/message.js';
-import { withDefaults } from '../../src/options.js';
-import { isSlowVerification, resendTimeout } from '../../src/view-change/timeouts.js';
-import { clusterOf } from '../samples.js';
-import { batchOf, only, Replica, requestOf } from './replica.js';
+import { signBundle } from '../../sim/symbolic.ts';
+import { requestDigest } from '../../src/authentication/digest.ts';
+import type { Request } from '../../src/message.ts';
+import { withDefaults } from '../../src/options.ts';
+import { isSlowVerification, resendTimeout } from '../../src/view-change/timeouts.ts';
+import { clusterOf } from '../samples.ts';
+import { batchOf, only, Replica, requestOf } from './replica.ts';
 
 /** Returns a primary that has proposed `a` at time 0, and has then received these requests. */
 function primaryWith(queued: string, limits = {}): Replica {

@@ -1,7 +1,7 @@
 /** The three phases (PBFT §4.2), and the records that each vote waits for. */
 import { textOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { batchOf, only, Replica, requestOf, signature, stableOf } from './replica.js';
+import { batchOf, only, Replica, requestOf, signature, stableOf } from './replica.ts';
 
 const hasBatch = (replica: Replica, sequence: number, name: string): boolean =>
   replica.receive(0, { type: 'fetchBatch', sequence, digest: replica.digestOf(name) }).length > 0;

@@ -1,9 +1,9 @@
 /** The copies of large payloads. A payload of 64 kB takes one second on a slow link. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { forgetDelivered, MIN_PACED_BYTES, paced } from '../../src/checkpoints/pacing.js';
-import type { PbftMessage } from '../../src/message.js';
-import { only, Replica, requestOf, signature } from './replica.js';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { forgetDelivered, MIN_PACED_BYTES, paced } from '../../src/checkpoints/pacing.ts';
+import type { PbftMessage } from '../../src/message.ts';
+import { only, Replica, requestOf, signature } from './replica.ts';
 
 const sized = (bytes: number) => ({ ...requestOf('a'), operation: new Uint8Array(bytes) });
 const [LARGE, SMALL] = [sized(64_000), sized(MIN_PACED_BYTES - 1)];

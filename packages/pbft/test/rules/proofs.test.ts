@@ -1,9 +1,9 @@
 /** The pure rules: quorum sizes, certificates, evidence and configuration changes. */
 import { expect, test } from 'vitest';
-import { isQuorum, isStable, vouchedIn } from '../../src/authentication/certificates.js';
-import { requestDigest } from '../../src/authentication/digest.js';
-import { contradict, type Statement, statementsOf } from '../../src/authentication/evidence.js';
-import { voteText } from '../../src/authentication/statement.js';
+import { isQuorum, isStable, vouchedIn } from '../../src/authentication/certificates.ts';
+import { requestDigest } from '../../src/authentication/digest.ts';
+import { contradict, type Statement, statementsOf } from '../../src/authentication/evidence.ts';
+import { voteText } from '../../src/authentication/statement.ts';
 import {
   type Certificate,
   type ConfigurationChange,
@@ -15,15 +15,15 @@ import {
   UNSIGNED,
   type ViewChange,
   verifyEquivocation,
-} from '../../src/index.js';
-import { isReconfiguration } from '../../src/message.js';
-import { checkChange, endsEpoch, nextCluster, problemWith } from '../../src/reconfiguration/change.js';
-import { asBase } from '../../src/reconfiguration/epoch-change.js';
-import { approvedChangeIn } from '../../src/reconfiguration/request.js';
-import { isValidNewView, isValidViewChange, proposalsFrom } from '../../src/view-change/new-view.js';
-import { approved, keyOf } from '../epochs.js';
-import { clusterOf } from '../samples.js';
-import { Replica, requestOf, signature, signers, stableOf } from './replica.js';
+} from '../../src/index.ts';
+import { isReconfiguration } from '../../src/message.ts';
+import { checkChange, endsEpoch, nextCluster, problemWith } from '../../src/reconfiguration/change.ts';
+import { asBase } from '../../src/reconfiguration/epoch-change.ts';
+import { approvedChangeIn } from '../../src/reconfiguration/request.ts';
+import { isValidNewView, isValidViewChange, proposalsFrom } from '../../src/view-change/new-view.ts';
+import { approved, keyOf } from '../epochs.ts';
+import { clusterOf } from '../samples.ts';
+import { Replica, requestOf, signature, signers, stableOf } from './replica.ts';
 
 const cluster = checkCluster(clusterOf(4, { checkpointSlots: 2 }));
 const [A, B] = ['aa'.repeat(32), 'bb'.repeat(32)];

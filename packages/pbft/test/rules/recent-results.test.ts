@@ -1,10 +1,10 @@
 /** Requests that reach a replica after it has executed them. */
 import { expect, test } from 'vitest';
-import { onApplied } from '../../src/ordering/execution.js';
-import { answerIfExecuted, MAX_RECENT, noteExecution } from '../../src/ordering/recent-results.js';
-import { forgetAll } from '../../src/ordering/requests.js';
-import type { Outputs } from '../../src/types.js';
-import { batchOf, Replica, requestOf } from './replica.js';
+import { onApplied } from '../../src/ordering/execution.ts';
+import { answerIfExecuted, MAX_RECENT, noteExecution } from '../../src/ordering/recent-results.ts';
+import { forgetAll } from '../../src/ordering/requests.ts';
+import type { Outputs } from '../../src/types.ts';
+import { batchOf, Replica, requestOf } from './replica.ts';
 
 test('a late request gets the answer of its first execution, and is not ordered again', () => {
   const replica = new Replica();

@@ -1,7 +1,7 @@
 /** The limits and the encoding of the reply cache. */
 import { expect, test } from 'vitest';
-import { decodeOutcome } from '../../src/reply-cache/results.js';
-import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.js';
+import { decodeOutcome } from '../../src/reply-cache/results.ts';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS } from '../../src/reply-cache/table.ts';
 
 const MIB = 1 << 20;
 

@@ -1,7 +1,7 @@
 /** Admission, batching, forwarding and vouching of requests. */
 import { expect, test } from 'vitest';
-import { type PbftOptions, pbft } from '../../src/index.js';
-import { batchOf, only, Replica, requestOf, signature } from './replica.js';
+import { type PbftOptions, pbft } from '../../src/index.ts';
+import { batchOf, only, Replica, requestOf, signature } from './replica.ts';
 
 /** Returns the number of vouches in each message of the latest action that has any. */
 const vouchCounts = ({ last }: Replica): number[] =>

@@ -1,7 +1,7 @@
 /** STATUS, the responses to it, and the fetching of batches. */
 import { expect, test } from 'vitest';
-import { batchDigest } from '../../src/authentication/digest.js';
-import { batchOf, only, Replica, requestOf, stableOf } from './replica.js';
+import { batchDigest } from '../../src/authentication/digest.ts';
+import { batchOf, only, Replica, requestOf, stableOf } from './replica.ts';
 
 test('an idle replica sends STATUS every ten intervals', () => {
   const replica = new Replica();

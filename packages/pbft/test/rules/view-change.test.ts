@@ -1,7 +1,7 @@
 /** View changes (PBFT §4.4): their thresholds, records, retransmission and timer. */
 import { expect, test } from 'vitest';
-import { viewChangeTimeout } from '../../src/view-change/timeouts.js';
-import { only, Replica, requestOf, stableOf } from './replica.js';
+import { viewChangeTimeout } from '../../src/view-change/timeouts.ts';
+import { only, Replica, requestOf, stableOf } from './replica.ts';
 
 /** Runs the timers up to this time, and returns the messages other than STATUS. */
 const resent = (replica: Replica, atMs: number): string[] =>

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CommandRunner, handlersOf } from '@dsys/core/service/internal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { AddedFields } from '../../src/service/added-fields.js';
-import { openPathsFile } from '../../src/service/tcp/paths-file.js';
+import { AddedFields } from '../../src/service/added-fields.ts';
+import { openPathsFile } from '../../src/service/tcp/paths-file.ts';
 
 test('a field that the first checkpoint lacks is reported until it exists, and a later deletion is not', async () => {
   const runner = new CommandRunner(handlersOf({ state: { count: 0, next: 1 }, commands: {} }), 100);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { setUp } from './tcp-cluster.js';
+import { setUp } from './tcp-cluster.ts';
 
 test.each([
   { before: { checkpointSlots: 128 }, after: {}, stored: 128 },

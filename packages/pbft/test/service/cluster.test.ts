@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { virtualTime } from './virtual-time.js';
+import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const definition = defineService({
   state: { count: 0, seats: [] as boolean[] },

@@ -1,8 +1,8 @@
 /** Honest members whose runtimes give different query results and error texts. */
 import { expect, onTestFinished, test } from 'vitest';
-import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { virtualTime } from './virtual-time.js';
+import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
 

@@ -1,12 +1,12 @@
 import { ManualClock } from '@dsys/core/driver';
 import { CallSlicer, decodeCallResult, encodeCall } from '@dsys/core/service/internal';
 import { expect, test } from 'vitest';
-import { defineService, pbftHandlersOf } from '../../src/service/replicated/definition.js';
-import { Executor } from '../../src/service/replicated/executor.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import { signedFormOf } from '../../src/service/replicated/signed-results.js';
-import { stateMachineOf } from '../../src/service/replicated/state-machine.js';
-import type { Accept } from '../../src/service/replicated/types.js';
+import { defineService, pbftHandlersOf } from '../../src/service/replicated/definition.ts';
+import { Executor } from '../../src/service/replicated/executor.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import { signedFormOf } from '../../src/service/replicated/signed-results.ts';
+import { stateMachineOf } from '../../src/service/replicated/state-machine.ts';
+import type { Accept } from '../../src/service/replicated/types.ts';
 
 const NO_TAGS: unknown[] = [];
 const recurse = (): number => 1 + recurse();

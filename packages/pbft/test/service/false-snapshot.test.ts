@@ -1,13 +1,13 @@
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
-import { ledgerOf } from '../../sim/service/ledger.js';
-import { FALSE_ERROR, withFalseSnapshots } from '../../sim/service/liar.js';
-import { decodeOutcome } from '../../src/reply-cache/results.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import { errorIn, FAILURE_MARKER } from '../../src/service/replicated/signed-results.js';
-import { virtualTime } from './virtual-time.js';
+import { Deployment, MEMBERS } from '../../sim/service/deployment.ts';
+import { ledgerOf } from '../../sim/service/ledger.ts';
+import { FALSE_ERROR, withFalseSnapshots } from '../../sim/service/liar.ts';
+import { decodeOutcome } from '../../src/reply-cache/results.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import { errorIn, FAILURE_MARKER } from '../../src/service/replicated/signed-results.ts';
+import { virtualTime } from './virtual-time.ts';
 
 test('a member that fetches the state from a liar does not repeat its error text', async () => {
   const { clock, run, pass } = virtualTime(300);

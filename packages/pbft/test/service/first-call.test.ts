@@ -3,14 +3,14 @@ import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
-import { decodeReply, encodeReply, newClusterReason } from '../../src/clients/wire-format.js';
-import type { PbftCluster } from '../../src/cluster.js';
-import { GRACE_MS } from '../../src/service/first-call-gate.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import type { PbftMember } from '../../src/service/types.js';
-import { virtualTime } from './virtual-time.js';
+import { Deployment, MEMBERS } from '../../sim/service/deployment.ts';
+import { decodeReply, encodeReply, newClusterReason } from '../../src/clients/wire-format.ts';
+import type { PbftCluster } from '../../src/cluster.ts';
+import { GRACE_MS } from '../../src/service/first-call-gate.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import type { PbftMember } from '../../src/service/types.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const counter = defineService({
   state: { count: 0 },

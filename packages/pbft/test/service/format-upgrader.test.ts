@@ -1,11 +1,11 @@
 /** The upgrader of n1, whose node applies every request but stays at version 3. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
-import { sha256Bytes } from '../../src/authentication/sha256.js';
-import { consentText } from '../../src/authentication/statement.js';
-import { SigningKey } from '../../src/keys/index.js';
-import { FormatUpgrader, NO_CONSENT } from '../../src/service/format-upgrader.js';
-import { virtualTime } from './virtual-time.js';
+import { Deployment, MEMBERS } from '../../sim/service/deployment.ts';
+import { sha256Bytes } from '../../src/authentication/sha256.ts';
+import { consentText } from '../../src/authentication/statement.ts';
+import { SigningKey } from '../../src/keys/index.ts';
+import { FormatUpgrader, NO_CONSENT } from '../../src/service/format-upgrader.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const { cluster } = new Deployment({});
 const KEYS = MEMBERS.map((id) => SigningKey.from(sha256Bytes(new TextEncoder().encode(id))));

@@ -1,9 +1,9 @@
 /** The rules of each format version, and the rise from one to the next. */
 import { expect, onTestFinished, test } from 'vitest';
-import { MEMBERS } from '../../sim/service/deployment.js';
-import { testCluster } from '../../src/entry-points/service-testing.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { virtualTime } from './virtual-time.js';
+import { MEMBERS } from '../../sim/service/deployment.ts';
+import { testCluster } from '../../src/entry-points/service-testing.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const counter = defineService({
   state: { count: 0 },

@@ -1,7 +1,7 @@
 /** Follows the guide's steps for a halted ledger, over TLS and on files. */
 import { expect, test } from 'vitest';
-import { MEMBERS } from './directories.js';
-import { setUp } from './tcp-cluster.js';
+import { MEMBERS } from './directories.ts';
+import { setUp } from './tcp-cluster.ts';
 
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 120_000 });
 

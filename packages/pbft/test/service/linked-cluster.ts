@@ -3,10 +3,10 @@ import { type LinkShape, narrowed } from '@dsys/scenario-kit/narrow-links';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { onTestFinished } from 'vitest';
-import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
-import type { PbftCluster } from '../../src/cluster.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { virtualTime } from './virtual-time.js';
+import { Deployment, MEMBERS } from '../../sim/service/deployment.ts';
+import type { PbftCluster } from '../../src/cluster.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const files = defineService({
   state: { count: 0, kept: [] as Uint8Array[] },

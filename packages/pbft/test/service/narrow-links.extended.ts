@@ -1,7 +1,7 @@
 import { mbits } from '@dsys/scenario-kit/narrow-links';
 import { expect, test } from 'vitest';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import { linkedCluster } from './linked-cluster.js';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import { linkedCluster } from './linked-cluster.ts';
 
 const [DEFAULT_LIMIT, HIGHEST_LIMIT] = [64 << 10, 1 << 20];
 

@@ -1,11 +1,11 @@
 /** Backups, and the remedies that messages name. */
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { logEvent } from '../../src/driver/event-log.js';
-import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
-import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from '../../src/service/remedies.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import { virtualTime } from './virtual-time.js';
+import { logEvent } from '../../src/driver/event-log.ts';
+import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
+import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from '../../src/service/remedies.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4'];
 

@@ -1,8 +1,8 @@
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { acceptClients, dialPorts } from '@dsys/transport/port';
 import { expect, test } from 'vitest';
-import { createDirectory, MEMBERS } from './directories.js';
-import { closing, outcomeOf, setUp } from './tcp-cluster.js';
+import { createDirectory, MEMBERS } from './directories.ts';
+import { closing, outcomeOf, setUp } from './tcp-cluster.ts';
 
 describeWith([OPENSSL], 'pinned certificates', () => {
   test("only a member's own key connects under its ID, whichever side dials", async () => {

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { testCluster } from '../../src/entry-points/service-testing.js';
-import { virtualTime } from './virtual-time.js';
+import { testCluster } from '../../src/entry-points/service-testing.ts';
+import { virtualTime } from './virtual-time.ts';
 
 async function start(nodeOptions = {}) {
   const { clock, run, pass } = virtualTime(300);

@@ -1,14 +1,14 @@
 /** What a client makes of replies of which no two are equal. */
 import { encodeThrown } from '@dsys/core/service/internal';
 import { expect, test } from 'vitest';
-import { DISAGREEMENT, reconcile } from '../../src/clients/reconciliation.js';
-import type { Reply } from '../../src/clients/wire-format.js';
-import { checkCluster } from '../../src/cluster.js';
-import { encodeOutcome } from '../../src/reply-cache/results.js';
-import { commonFailureOf } from '../../src/service/common-failure.js';
-import { isQuery } from '../../src/service/replicated/operation.js';
-import { FAILURE_MARKER } from '../../src/service/replicated/signed-results.js';
-import { clusterOf } from '../samples.js';
+import { DISAGREEMENT, reconcile } from '../../src/clients/reconciliation.ts';
+import type { Reply } from '../../src/clients/wire-format.ts';
+import { checkCluster } from '../../src/cluster.ts';
+import { encodeOutcome } from '../../src/reply-cache/results.ts';
+import { commonFailureOf } from '../../src/service/common-failure.ts';
+import { isQuery } from '../../src/service/replicated/operation.ts';
+import { FAILURE_MARKER } from '../../src/service/replicated/signed-results.ts';
+import { clusterOf } from '../samples.ts';
 
 const raw = (bytes: Uint8Array): Reply => ({ type: 'result', view: 0, bytes });
 const executed = (result: Uint8Array) => raw(encodeOutcome({ outcome: 'executed', result }));

@@ -2,11 +2,11 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { Deployment, MEMBERS } from '../../sim/service/deployment.js';
-import { decodeRecord } from '../../src/codec/records.js';
-import { defineService } from '../../src/service/replicated/definition.js';
-import type { PbftMember } from '../../src/service/types.js';
-import { virtualTime } from './virtual-time.js';
+import { Deployment, MEMBERS } from '../../sim/service/deployment.ts';
+import { decodeRecord } from '../../src/codec/records.ts';
+import { defineService } from '../../src/service/replicated/definition.ts';
+import type { PbftMember } from '../../src/service/types.ts';
+import { virtualTime } from './virtual-time.ts';
 
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
 

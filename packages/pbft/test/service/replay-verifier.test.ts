@@ -1,10 +1,10 @@
 import { ManualClock, NodeFailed } from '@dsys/core/driver';
 import { expect, test, vi } from 'vitest';
-import { ReplayVerifier } from '../../src/service/replay-verifier.js';
-import { pbftHandlersOf } from '../../src/service/replicated/definition.js';
-import { Executor } from '../../src/service/replicated/executor.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import type { StateChecksum } from '../../src/service/replicated/state-machine.js';
+import { ReplayVerifier } from '../../src/service/replay-verifier.ts';
+import { pbftHandlersOf } from '../../src/service/replicated/definition.ts';
+import { Executor } from '../../src/service/replicated/executor.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import type { StateChecksum } from '../../src/service/replicated/state-machine.ts';
 
 const SHARED: unknown[] = [];
 const original = (state: unknown[]) => state.push(SHARED);

@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import type { PbftMember } from '../../src/entry-points/service.js';
-import { endOf } from '../../src/ordering/slots.js';
-import { MEMBERS } from './directories.js';
-import { setUp } from './tcp-cluster.js';
+import type { PbftMember } from '../../src/entry-points/service.ts';
+import { endOf } from '../../src/ordering/slots.ts';
+import { MEMBERS } from './directories.ts';
+import { setUp } from './tcp-cluster.ts';
 
 const EVENTUALLY = { timeout: 20_000 };
 const EDITED = { commands: { add: (state: { count: number }) => (state.count += 10) } };

@@ -1,12 +1,12 @@
 /** The reply cache with a service's rules. */
 import { encodeThrown } from '@dsys/core/service/internal';
 import { expect, test } from 'vitest';
-import { LocalResults, MAX_LOCAL_BYTES } from '../../src/reply-cache/local-results.js';
-import { decodeOutcome } from '../../src/reply-cache/results.js';
-import { ClientTable, classifyAll, MAX_CACHED_REQUESTS, type Verdict } from '../../src/reply-cache/table.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import { FAILURE_MARKER, serviceRulesOf } from '../../src/service/replicated/signed-results.js';
-import type { PbftEntry } from '../../src/types.js';
+import { LocalResults, MAX_LOCAL_BYTES } from '../../src/reply-cache/local-results.ts';
+import { decodeOutcome } from '../../src/reply-cache/results.ts';
+import { ClientTable, classifyAll, MAX_CACHED_REQUESTS, type Verdict } from '../../src/reply-cache/table.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import { FAILURE_MARKER, serviceRulesOf } from '../../src/service/replicated/signed-results.ts';
+import type { PbftEntry } from '../../src/types.ts';
 
 const entryOf =
   (kind: 'commands' | 'queries') =>

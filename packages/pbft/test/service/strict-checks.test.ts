@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { pbftHandlersOf } from '../../src/service/replicated/definition.js';
-import { Executor } from '../../src/service/replicated/executor.js';
-import { encodeOperation } from '../../src/service/replicated/operation.js';
-import type { PbftFunctions } from '../../src/service/replicated/types.js';
-import { PbftStrictChecks } from '../../src/service/strict-checks.js';
+import { pbftHandlersOf } from '../../src/service/replicated/definition.ts';
+import { Executor } from '../../src/service/replicated/executor.ts';
+import { encodeOperation } from '../../src/service/replicated/operation.ts';
+import type { PbftFunctions } from '../../src/service/replicated/types.ts';
+import { PbftStrictChecks } from '../../src/service/strict-checks.ts';
 
 function violationOf(run: PbftFunctions<unknown[]>[string], kind: 'commands' | 'queries' = 'commands', version = 4) {
   const checks = new PbftStrictChecks();

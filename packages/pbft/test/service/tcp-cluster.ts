@@ -6,8 +6,8 @@ import { freePort } from '@dsys/machine-kit/ports';
 import type { WatchedTransport } from '@dsys/transport';
 import { PinnedCertificate, Port } from '@dsys/transport/port';
 import { onTestFinished } from 'vitest';
-import { checkClusterFile, connect, defineService, replicate } from '../../src/entry-points/service.js';
-import { certificateFor, createCluster } from './directories.js';
+import { checkClusterFile, connect, defineService, replicate } from '../../src/entry-points/service.ts';
+import { certificateFor, createCluster } from './directories.ts';
 
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
 

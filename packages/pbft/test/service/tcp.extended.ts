@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Timestamps } from '../../src/clients/timestamps.js';
-import type { PbftMember } from '../../src/entry-points/service.js';
-import { certificateFor, createDirectory, MEMBERS } from './directories.js';
-import { setUp } from './tcp-cluster.js';
+import { Timestamps } from '../../src/clients/timestamps.ts';
+import type { PbftMember } from '../../src/entry-points/service.ts';
+import { certificateFor, createDirectory, MEMBERS } from './directories.ts';
+import { setUp } from './tcp-cluster.ts';
 
 const EVENTUALLY = { timeout: 30_000 };
 

@@ -1,8 +1,8 @@
 /** Full disks, lost snapshots, and recovery from them. */
 import { expect, test } from 'vitest';
-import { findEquivocations, statementsOf } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { leaveView } from '../view-change/timeouts.js';
+import { findEquivocations, statementsOf } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { leaveView } from '../view-change/timeouts.ts';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 const TIMES = { viewChangeTimeoutMs: 100, resendMs: 100 };

@@ -1,8 +1,8 @@
 /** The proposals of a new view (PBFT §4.4). */
 import { expect, test } from 'vitest';
-import { EMPTY_DIGEST } from '../../src/authentication/digest.js';
-import { type StableCheckpoint, UNSIGNED, type ViewChange } from '../../src/index.js';
-import { proposalsFrom } from '../../src/view-change/new-view.js';
+import { EMPTY_DIGEST } from '../../src/authentication/digest.ts';
+import { type StableCheckpoint, UNSIGNED, type ViewChange } from '../../src/index.ts';
+import { proposalsFrom } from '../../src/view-change/new-view.ts';
 
 const stableAt = (sequence: number): StableCheckpoint => ({ sequence, bytes: 0, digest: '', signatures: [] });
 

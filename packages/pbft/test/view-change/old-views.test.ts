@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 /** Starts two views below `boundary`, and replaces the primary four times. */
 function runAcross(boundary: number) {

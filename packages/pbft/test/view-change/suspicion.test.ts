@@ -1,9 +1,9 @@
 /** A replica leaves its view only when f + 1 replicas request it. */
 import { expect, test } from 'vitest';
-import { type PbftMessage, pbft, UNSIGNED } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { clusterOf } from '../samples.js';
-import { hearSuspicion, isolating, type Loss, leaveView, runFor, viewsOf } from './timeouts.js';
+import { type PbftMessage, pbft, UNSIGNED } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { clusterOf } from '../samples.ts';
+import { hearSuspicion, isolating, type Loss, leaveView, runFor, viewsOf } from './timeouts.ts';
 
 /** Returns a cluster in which n3 has accepted a proposal and was then cut off for four seconds. */
 function afterLoneTimeout(): Harness {

@@ -1,12 +1,12 @@
 /** Deadlines, replays and backoff. All timeouts are the defaults: 2 s, and retransmission every 300 ms. */
 import { expect, test } from 'vitest';
-import { signRequest } from '../../sim/symbolic.js';
-import type { Request } from '../../src/index.js';
-import { clearResults } from '../../src/ordering/recent-results.js';
-import { MAX_FORWARDED } from '../../src/ordering/requests.js';
-import { viewChangeTimeout } from '../../src/view-change/timeouts.js';
-import { Harness } from '../harness.js';
-import { isolating, type Loss, leaveView, runFor, viewsOf } from './timeouts.js';
+import { signRequest } from '../../sim/symbolic.ts';
+import type { Request } from '../../src/index.ts';
+import { clearResults } from '../../src/ordering/recent-results.ts';
+import { MAX_FORWARDED } from '../../src/ordering/requests.ts';
+import { viewChangeTimeout } from '../../src/view-change/timeouts.ts';
+import { Harness } from '../harness.ts';
+import { isolating, type Loss, leaveView, runFor, viewsOf } from './timeouts.ts';
 
 const BACKUPS = ['n2', 'n3', 'n4'];
 

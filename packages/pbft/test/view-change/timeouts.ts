@@ -1,6 +1,6 @@
 /** Scenario steps that involve the view change timer. */
-import { type PbftMessage, UNSIGNED } from '../../src/index.js';
-import type { Harness } from '../harness.js';
+import { type PbftMessage, UNSIGNED } from '../../src/index.ts';
+import type { Harness } from '../harness.ts';
 
 /** Delivers one replica's suspicion of a view. */
 export function hearSuspicion(harness: Harness, from: string, to: string, view = 0): void {

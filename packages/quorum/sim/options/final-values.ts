@@ -1,5 +1,5 @@
 /** Compares the final values of a key with its writes. No disk is lost, so even a write with W = 1 must survive. */
-import type { Rule, Write } from './types.js';
+import type { Rule, Write } from './types.ts';
 
 /** Returns what is wrong with the values, or null. */
 export function problemWith(rule: Rule, values: readonly string[], writes: readonly Write[]): string | null {

@@ -3,13 +3,13 @@
  * the faults and the clients continue. At the end, one member verifies the store.
  */
 import { below, chance, pick, type Random } from '@dsys/core';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { peekDurable } from '../../src/storage/store.js';
-import { contentsOf } from '../cluster.js';
-import { PREFIX } from '../option-tables.js';
-import { problemWith } from './final-values.js';
-import { type Cluster, INITIAL_MEMBERS, type Process, RULES, type Step } from './types.js';
-import { ADDED_PREFIX, drawFor, KEYS, outcomeOf, ruleFor } from './workload.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { peekDurable } from '../../src/storage/store.ts';
+import { contentsOf } from '../cluster.ts';
+import { PREFIX } from '../option-tables.ts';
+import { problemWith } from './final-values.ts';
+import { type Cluster, INITIAL_MEMBERS, type Process, RULES, type Step } from './types.ts';
+import { ADDED_PREFIX, drawFor, KEYS, outcomeOf, ruleFor } from './workload.ts';
 
 export const FAULTS_US = 12_000_000;
 const STEP_INTERVAL_MS = 1_000;

@@ -7,9 +7,9 @@ import { pick } from '@dsys/core';
 import { isDiskError, reporter } from '@dsys/scenario-kit/life-cycle';
 import { type OptionDraws, type OptionScenario, optionScenario } from '@dsys/scenario-kit/options';
 import type { ServiceEnv, ServiceRun } from '@dsys/sim';
-import { SPACING } from '../cluster.js';
-import { PREFIX, REPLICATION } from '../option-tables.js';
-import { FAULTS_US, OPERATOR_CASES, operate, planSteps } from './operator.js';
+import { SPACING } from '../cluster.ts';
+import { PREFIX, REPLICATION } from '../option-tables.ts';
+import { FAULTS_US, OPERATOR_CASES, operate, planSteps } from './operator.ts';
 import {
   type Cluster,
   INITIAL_MEMBERS,
@@ -18,8 +18,8 @@ import {
   type Process,
   RULES,
   type StartContext,
-} from './types.js';
-import { WORKLOAD_CASES, workload } from './workload.js';
+} from './types.ts';
+import { WORKLOAD_CASES, workload } from './workload.ts';
 
 type StartMember = (context: StartContext) => Promise<Member>;
 

@@ -2,8 +2,8 @@
 import type { OptionTable } from '@dsys/scenario-kit/option-table';
 import type { OptionDraws } from '@dsys/scenario-kit/options';
 import type { ServiceEnv, ServiceRun } from '@dsys/sim';
-import type { QuorumNode } from '../../src/driver/index.js';
-import type { PrefixConfig, QuorumCluster } from '../../src/index.js';
+import type { QuorumNode } from '../../src/driver/index.ts';
+import type { PrefixConfig, QuorumCluster } from '../../src/index.ts';
 
 export const RULES = ['siblings', 'last-write-wins', 'linearizable', 'counter', 'set', 'map'] as const;
 export type Rule = (typeof RULES)[number];

@@ -2,9 +2,9 @@
 import { below, pick } from '@dsys/core';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import type { ServiceEnv, ServiceWorkload } from '@dsys/sim';
-import { copiesOf } from '../../src/configuration/prefix-config.js';
-import { ABORT } from '../option-tables.js';
-import { type Cluster, type Draw, INITIAL_MEMBERS, type Process, RULES, type Rule, type Write } from './types.js';
+import { copiesOf } from '../../src/configuration/prefix-config.ts';
+import { ABORT } from '../option-tables.ts';
+import { type Cluster, type Draw, INITIAL_MEMBERS, type Process, RULES, type Rule, type Write } from './types.ts';
 
 export interface Op {
   readonly f: 'read' | 'write' | 'delete' | 'list';

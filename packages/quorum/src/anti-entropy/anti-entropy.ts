@@ -13,16 +13,16 @@
  */
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { preferenceListOf } from '../configuration/cluster.js';
-import type { MessageBody, MessageOf } from '../message.js';
-import { isServing } from '../rebalancing/ring-transition.js';
-import { endTransfer, linkTo, pacedBytesOf, startTransfer } from '../replication/flow-control.js';
-import { lastRequestIdOf } from '../replication/requests.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { durableOf, peekDurable } from '../storage/store.js';
-import { diskOf } from '../topology/topology.js';
-import { digestOf } from './digest.js';
-import { branchHashes, differing, digestsIn, FAN_OUT, leafHashes } from './merkle-tree.js';
+import { preferenceListOf } from '../configuration/cluster.ts';
+import type { MessageBody, MessageOf } from '../message.ts';
+import { isServing } from '../rebalancing/ring-transition.ts';
+import { endTransfer, linkTo, pacedBytesOf, startTransfer } from '../replication/flow-control.ts';
+import { lastRequestIdOf } from '../replication/requests.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { durableOf, peekDurable } from '../storage/store.ts';
+import { diskOf } from '../topology/topology.ts';
+import { digestOf } from './digest.ts';
+import { branchHashes, differing, digestsIn, FAN_OUT, leafHashes } from './merkle-tree.ts';
 
 /** Maximum number of branches examined per round, so that two very different replicas do not flood each other. */
 export const BRANCHES = 16;

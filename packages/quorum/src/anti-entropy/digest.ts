@@ -7,8 +7,8 @@
  * Every replica hashes every write, so the text is written straight into a buffer instead of a string.
  */
 import { keyBytes, xxh64Bytes } from '@dsys/hash';
-import type { KeyRecord } from '../records/record.js';
-import type { Dot } from '../records/version-vector.js';
+import type { KeyRecord } from '../records/record.ts';
+import type { Dot } from '../records/version-vector.ts';
 
 /** The number of digits of 2^53. */
 const MAX_DIGITS = 16;

@@ -8,13 +8,13 @@
  */
 import { xxh32 } from '@dsys/hash';
 import type { NodeId } from '@dsys/transport';
-import { type Placement, replicasOf } from '../configuration/cluster.js';
-import type { KeyDigest, TreeNodeHash } from '../message.js';
-import type { KeyRecord } from '../records/record.js';
-import { NO_SLOT } from '../storage/hash-table.js';
-import type { KeyIndex } from '../storage/key-index.js';
-import { Rows } from '../storage/rows.js';
-import { digestOf } from './digest.js';
+import { type Placement, replicasOf } from '../configuration/cluster.ts';
+import type { KeyDigest, TreeNodeHash } from '../message.ts';
+import type { KeyRecord } from '../records/record.ts';
+import { NO_SLOT } from '../storage/hash-table.ts';
+import type { KeyIndex } from '../storage/key-index.ts';
+import { Rows } from '../storage/rows.ts';
+import { digestOf } from './digest.ts';
 
 /** The hashes of one node's keys. A key is identified by its slot in the node's `RecordTable`. */
 export interface Tree {

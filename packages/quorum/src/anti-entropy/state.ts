@@ -1,9 +1,9 @@
 /** The state of anti-entropy and of tombstone garbage collection. */
 
 import type { NodeId } from '@dsys/transport';
-import type { GcPhase, KeyDigest } from '../message.js';
-import type { RequestId } from '../records/record.js';
-import type { GcState } from '../storage/disk-record.js';
+import type { GcPhase, KeyDigest } from '../message.ts';
+import type { RequestId } from '../records/record.ts';
+import type { GcState } from '../storage/disk-record.ts';
 
 /** The fields that `anti-entropy/` adds to the state. */
 export interface AntiEntropyFields {

@@ -17,18 +17,18 @@
 import { assert } from '@dsys/codec';
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { preferenceListOf } from '../configuration/cluster.js';
-import { ruleOf } from '../configuration/prefix-config.js';
-import type { GcPhase, KeyDigest, MessageOf } from '../message.js';
-import { isServing, isStable } from '../rebalancing/ring-transition.js';
-import { compareRequestIds, isDeleted, type RequestId } from '../records/record.js';
-import { countOf } from '../records/version-vector.js';
-import { actorIdOf } from '../replication/actor-id.js';
-import { requestIdOf } from '../replication/requests.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { sendWhenDurable } from '../storage/durability.js';
-import { peekDurable, peekLatest, pendingOf, queueWrite } from '../storage/store.js';
-import { digestOf } from './digest.js';
+import { preferenceListOf } from '../configuration/cluster.ts';
+import { ruleOf } from '../configuration/prefix-config.ts';
+import type { GcPhase, KeyDigest, MessageOf } from '../message.ts';
+import { isServing, isStable } from '../rebalancing/ring-transition.ts';
+import { compareRequestIds, isDeleted, type RequestId } from '../records/record.ts';
+import { countOf } from '../records/version-vector.ts';
+import { actorIdOf } from '../replication/actor-id.ts';
+import { requestIdOf } from '../replication/requests.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { sendWhenDurable } from '../storage/durability.ts';
+import { peekDurable, peekLatest, pendingOf, queueWrite } from '../storage/store.ts';
+import { digestOf } from './digest.ts';
 
 /** Limits per collection: number of keys, their total size, and the number of tombstones examined. */
 const KEYS = 256;

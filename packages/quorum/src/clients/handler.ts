@@ -1,8 +1,8 @@
 import { wrongType } from '@dsys/codec';
 import type { NodeForClients } from '@dsys/core/clients';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import type { GetOptions, PutOptions } from '../driver/requests.js';
-import { isServing } from '../rebalancing/ring-transition.js';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import type { GetOptions, PutOptions } from '../driver/requests.ts';
+import { isServing } from '../rebalancing/ring-transition.ts';
 import {
   decodeRequest,
   encodeAnswer,
@@ -10,7 +10,7 @@ import {
   isMembersRequest,
   type StoreAnswer,
   type StoreRequest,
-} from './wire-format.js';
+} from './wire-format.ts';
 
 /**
  * Adapts a node for `listenForClients` and `createClientHandler` from `@dsys/core/clients`, so that it can serve remote

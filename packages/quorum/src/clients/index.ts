@@ -4,6 +4,6 @@
  *
  * @module
  */
-export { openStore, type QuorumClient, RequestRefused, type StoreClientOptions } from './client.js';
-export { clientAdapter } from './handler.js';
-export type { ClientHandle, ClientResult } from './results.js';
+export { openStore, type QuorumClient, RequestRefused, type StoreClientOptions } from './client.ts';
+export { clientAdapter } from './handler.ts';
+export type { ClientHandle, ClientResult } from './results.ts';

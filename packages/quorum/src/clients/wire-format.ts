@@ -18,10 +18,10 @@
  */
 import { ByteReader, type ByteWriter, readU8, writerPool, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { KEY } from '../codec/fields.js';
-import { MAX_KEY_BYTES, MAX_NODES, MAX_PAGE_KEYS, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.js';
-import type { CrdtType } from '../configuration/prefix-config.js';
-import type { FailureReason, LimitReason } from '../types.js';
+import { KEY } from '../codec/fields.ts';
+import { MAX_KEY_BYTES, MAX_NODES, MAX_PAGE_KEYS, MAX_SIBLINGS, MAX_VALUE_BYTES, VERSION } from '../codec/limits.ts';
+import type { CrdtType } from '../configuration/prefix-config.ts';
+import type { FailureReason, LimitReason } from '../types.ts';
 
 /** The version of requests and their responses. The member list is still in its first version. */
 const CALL_VERSION = 2;

@@ -8,9 +8,9 @@
 import { ByteReader, ByteWriter, readU32, writeU8, writeU32 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { xxh32 } from '@dsys/hash';
-import type { Dot } from '../records/version-vector.js';
-import { DOTS } from './fields.js';
-import { VERSION } from './limits.js';
+import type { Dot } from '../records/version-vector.ts';
+import { DOTS } from './fields.ts';
+import { VERSION } from './limits.ts';
 
 /** Encodes the context of a read of `key`. */
 export function encodeContext(key: string, seen: readonly Dot[]): Uint8Array {

@@ -15,10 +15,10 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { MAX_WEIGHT, type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.js';
-import type { Fence } from '../message.js';
-import type { KeyRecord, RequestId } from '../records/record.js';
-import { compareDots, type Dot, isSeen, type Sibling } from '../records/version-vector.js';
+import { MAX_WEIGHT, type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.ts';
+import type { Fence } from '../message.ts';
+import type { KeyRecord, RequestId } from '../records/record.ts';
+import { compareDots, type Dot, isSeen, type Sibling } from '../records/version-vector.ts';
 import {
   MAX_COUNT,
   MAX_KEY_BYTES,
@@ -28,8 +28,8 @@ import {
   MAX_SIBLINGS,
   MAX_VALUE_BYTES,
   MAX_VERSION,
-} from './limits.js';
-import { recurring } from './recurring.js';
+} from './limits.ts';
+import { recurring } from './recurring.ts';
 
 export const KEY: f.Plain<string> = f.checked(f.string(MAX_KEY_BYTES), (key) => key !== '', 'a key');
 export const ID: f.Plain<string> = recurring(f.checked(f.string(MAX_ID_BYTES), (id) => id !== '', 'a node ID'));

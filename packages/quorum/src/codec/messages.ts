@@ -19,13 +19,13 @@ import {
   writeU64,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { FAN_OUT } from '../anti-entropy/merkle-tree.js';
-import type { Placement } from '../configuration/cluster.js';
-import type { KeyDigest, ListedKey, QuorumMessage, RefusalReason, TreeNodeHash } from '../message.js';
-import type { RingPosition } from '../rebalancing/ring-transition.js';
-import { COUNT, DOTS, FENCES, HINT_TARGET, IDS, KEY, RECORD, REQUEST_ID, RING, VALUE } from './fields.js';
-import { MAX_CLUSTER_BYTES, MAX_KEYS, MAX_PAGE_KEYS, TOPOLOGY_VERSION, VERSION } from './limits.js';
-import { BALLOT, COUNTER, DISK, EPOCH, PREFIX, TOPOLOGY, VOTE } from './topology.js';
+import { FAN_OUT } from '../anti-entropy/merkle-tree.ts';
+import type { Placement } from '../configuration/cluster.ts';
+import type { KeyDigest, ListedKey, QuorumMessage, RefusalReason, TreeNodeHash } from '../message.ts';
+import type { RingPosition } from '../rebalancing/ring-transition.ts';
+import { COUNT, DOTS, FENCES, HINT_TARGET, IDS, KEY, RECORD, REQUEST_ID, RING, VALUE } from './fields.ts';
+import { MAX_CLUSTER_BYTES, MAX_KEYS, MAX_PAGE_KEYS, TOPOLOGY_VERSION, VERSION } from './limits.ts';
+import { BALLOT, COUNTER, DISK, EPOCH, PREFIX, TOPOLOGY, VOTE } from './topology.ts';
 
 type ClusterIdentity = Pick<Placement, 'cluster' | 'rules'>;
 

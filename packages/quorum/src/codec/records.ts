@@ -1,12 +1,12 @@
 /** Storage format of log records: `version │ kind │ fields`. */
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import type { RingPlan } from '../configuration/cluster.js';
-import { REST, type Rings, STEPS } from '../rebalancing/ring-transition.js';
-import type { GcState, QuorumRecord, ReplicaHistory } from '../storage/disk-record.js';
-import { COUNT, FENCES, HINT_TARGET, ID, IDS, KEY, RECORD, RING } from './fields.js';
-import { TOPOLOGY_VERSION } from './limits.js';
-import { STORED_TOPOLOGY } from './topology.js';
+import type { RingPlan } from '../configuration/cluster.ts';
+import { REST, type Rings, STEPS } from '../rebalancing/ring-transition.ts';
+import type { GcState, QuorumRecord, ReplicaHistory } from '../storage/disk-record.ts';
+import { COUNT, FENCES, HINT_TARGET, ID, IDS, KEY, RECORD, RING } from './fields.ts';
+import { TOPOLOGY_VERSION } from './limits.ts';
+import { STORED_TOPOLOGY } from './topology.ts';
 
 const MEMORY = f.struct<ReplicaHistory>({ life: f.varint, losses: f.varint, hasForgotten: f.bool });
 const GC_STATE = f.struct<GcState>({ floor: f.varint, stampFloor: COUNT, fences: FENCES });

@@ -1,14 +1,14 @@
 /** The fields of the topology and its agreement, which format version 2 introduced. */
 import * as f from '@dsys/codec/schema';
 import type { Ballot, Vote } from '@dsys/core/synod';
-import type { QuorumMember } from '../configuration/cluster.js';
-import type { ResolvedPrefixConfig, Rule } from '../configuration/prefix-config.js';
-import { NEW, REST, STEPS } from '../rebalancing/ring-transition.js';
-import type { StoredTopology } from '../topology/state.js';
-import type { Disk, Epoch, Topology } from '../topology/topology.js';
-import { MAX_ADDED_PREFIXES } from '../topology/transition.js';
-import { ID, IDS, MEMBER, RING } from './fields.js';
-import { MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from './limits.js';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import type { ResolvedPrefixConfig, Rule } from '../configuration/prefix-config.ts';
+import { NEW, REST, STEPS } from '../rebalancing/ring-transition.ts';
+import type { StoredTopology } from '../topology/state.ts';
+import type { Disk, Epoch, Topology } from '../topology/topology.ts';
+import { MAX_ADDED_PREFIXES } from '../topology/transition.ts';
+import { ID, IDS, MEMBER, RING } from './fields.ts';
+import { MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from './limits.ts';
 
 /** An epoch or a round. The bound leaves room to count on from any received value. */
 export const COUNTER: f.Plain<number> = f.upTo(2 ** 48);

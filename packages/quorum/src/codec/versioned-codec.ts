@@ -1,10 +1,10 @@
 import type { Codec } from '@dsys/core/format';
-import type { Placement } from '../configuration/cluster.js';
-import type { QuorumMessage } from '../message.js';
-import type { QuorumRecord } from '../storage/disk-record.js';
-import { TOPOLOGY_VERSION, VERSION } from './limits.js';
-import { decodeMessage, encodeMessage } from './messages.js';
-import { decodeRecord, encodeRecords } from './records.js';
+import type { Placement } from '../configuration/cluster.ts';
+import type { QuorumMessage } from '../message.ts';
+import type { QuorumRecord } from '../storage/disk-record.ts';
+import { TOPOLOGY_VERSION, VERSION } from './limits.ts';
+import { decodeMessage, encodeMessage } from './messages.ts';
+import { decodeRecord, encodeRecords } from './records.ts';
 
 export type VersionedCodec = Codec<Placement, QuorumMessage, QuorumRecord>;
 

@@ -1,5 +1,5 @@
 import { ByteWriter, outOfRange, writeString, wrongType } from '@dsys/codec';
-import { isPlain } from '../records/record.js';
+import { isPlain } from '../records/record.ts';
 
 /** Throws if the string is empty, is too long, or contains a lone surrogate. */
 export function checkText(option: string, text: string, maxBytes: number): void {

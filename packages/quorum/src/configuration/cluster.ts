@@ -11,10 +11,10 @@ import type { Identity } from '@dsys/core';
 import { xxh64 } from '@dsys/hash';
 import { Ring } from '@dsys/hashring/lean';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from '../codec/limits.js';
-import { SHARDS, shardOf } from '../storage/shards.js';
-import { checkText } from './check-text.js';
-import { checkOptions } from './option-names.js';
+import { MAX_CLUSTER_BYTES, MAX_COPIES, MAX_KEY_BYTES, MAX_NODES } from '../codec/limits.ts';
+import { SHARDS, shardOf } from '../storage/shards.ts';
+import { checkText } from './check-text.ts';
+import { checkOptions } from './option-names.ts';
 import {
   type ConflictPolicy,
   checkCopies,
@@ -24,7 +24,7 @@ import {
   rangesOf,
   sortedRanges,
   spanOfCopies,
-} from './prefix-config.js';
+} from './prefix-config.ts';
 
 /** A member of the cluster. */
 export interface QuorumMember {

@@ -1,7 +1,7 @@
 import type { OptionNames } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { MAX_COPIES, MAX_SIBLINGS, MAX_VALUE_BYTES } from '../codec/limits.js';
-import { checkOptions } from './option-names.js';
+import { MAX_COPIES, MAX_SIBLINGS, MAX_VALUE_BYTES } from '../codec/limits.ts';
+import { checkOptions } from './option-names.ts';
 
 /** Settings of one node. */
 export interface QuorumOptions {

@@ -1,9 +1,9 @@
 /** Per-prefix configuration. The longest matching prefix determines a key's conflict policy and replication factor. */
 import { type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { MAX_COPIES, MAX_KEY_BYTES } from '../codec/limits.js';
-import { checkText } from './check-text.js';
-import type { Placement, QuorumCluster } from './cluster.js';
-import { checkOptions } from './option-names.js';
+import { MAX_COPIES, MAX_KEY_BYTES } from '../codec/limits.ts';
+import { checkText } from './check-text.ts';
+import type { Placement, QuorumCluster } from './cluster.ts';
+import { checkOptions } from './option-names.ts';
 
 /**
  * How concurrent writes to a key are resolved.

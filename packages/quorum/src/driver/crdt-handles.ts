@@ -1,8 +1,8 @@
 /** Client handles for the CRDTs: counters, sets and maps. */
 import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/codec';
-import { MAX_KEY_BYTES } from '../codec/limits.js';
-import { checkText } from '../configuration/check-text.js';
-import { checkOptions } from '../configuration/option-names.js';
+import { MAX_KEY_BYTES } from '../codec/limits.ts';
+import { checkText } from '../configuration/check-text.ts';
+import { checkOptions } from '../configuration/option-names.ts';
 import {
   amountEntry,
   countIn,
@@ -12,9 +12,9 @@ import {
   fieldEntry,
   fieldName,
   fieldsIn,
-} from '../records/crdt.js';
-import type { QuorumAnswer } from '../types.js';
-import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.js';
+} from '../records/crdt.ts';
+import type { QuorumAnswer } from '../types.ts';
+import type { GetOptions, GetResult, PutOptions, PutResult } from './requests.ts';
 
 /** Options of a CRDT update. See {@link PutOptions}. */
 export type ChangeOptions = Pick<PutOptions, 'w' | 'sloppyQuorum' | 'signal'>;

@@ -1,14 +1,14 @@
 /** Readiness and warnings of a store node, in addition to those of its driver. */
 import type { Health, HealthWarning } from '@dsys/core/driver';
-import { NEW } from '../rebalancing/ring-transition.js';
-import type { QuorumState } from '../state.js';
-import { WARN_FACTOR } from '../storage/quota.js';
-import { blockedIn } from '../topology/barrier.js';
-import { tooOldMembers } from '../topology/first-epoch.js';
-import { isFilled } from '../topology/own-disk.js';
-import { describeRefill, isRefilling } from '../topology/pre-epoch-refill.js';
-import { diskOf, idsOf } from '../topology/topology.js';
-import { downPeersOf, waitingFor } from './status.js';
+import { NEW } from '../rebalancing/ring-transition.ts';
+import type { QuorumState } from '../state.ts';
+import { WARN_FACTOR } from '../storage/quota.ts';
+import { blockedIn } from '../topology/barrier.ts';
+import { tooOldMembers } from '../topology/first-epoch.ts';
+import { isFilled } from '../topology/own-disk.ts';
+import { describeRefill, isRefilling } from '../topology/pre-epoch-refill.ts';
+import { diskOf, idsOf } from '../topology/topology.ts';
+import { downPeersOf, waitingFor } from './status.ts';
 
 export function healthOf(health: Health, state: QuorumState): Health {
   if (!health.live) return health;

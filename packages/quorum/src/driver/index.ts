@@ -11,8 +11,8 @@ export type {
   QuorumSet,
   ReadOptions,
   ReadResult,
-} from './crdt-handles.js';
-export { QuorumNode, type QuorumNodeEvents } from './quorum-node.js';
+} from './crdt-handles.ts';
+export { QuorumNode, type QuorumNodeEvents } from './quorum-node.ts';
 export type {
   AddPrefixResult,
   ChangeNodesOptions,
@@ -24,7 +24,7 @@ export type {
   PutOptions,
   PutResult,
   QuorumBackupResult,
-} from './requests.js';
-export { type RestoreTarget, restoreStore } from './restore.js';
-export type { QuorumNodeOptions } from './startup.js';
-export type { QuorumStatus, RingStatus } from './status.js';
+} from './requests.ts';
+export { type RestoreTarget, restoreStore } from './restore.ts';
+export type { QuorumNodeOptions } from './startup.ts';
+export type { QuorumStatus, RingStatus } from './status.ts';

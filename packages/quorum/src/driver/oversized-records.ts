@@ -1,8 +1,8 @@
 /** Logs the records that a replica drops because its limits are lower than those of its peers. */
 import type { Driver } from '@dsys/core/driver';
-import type { QuorumCore } from '../core.js';
-import { maxRecordValueBytes } from '../replication/record-limits.js';
-import type { QuorumTypes } from '../types.js';
+import type { QuorumCore } from '../core.ts';
+import { maxRecordValueBytes } from '../replication/record-limits.ts';
+import type { QuorumTypes } from '../types.ts';
 
 /** Minimum interval between two lines, because anti-entropy offers the same records again and again. */
 const LINE_MS = 60_000;

@@ -8,16 +8,16 @@ import {
   type Health,
   ProtocolNode,
 } from '@dsys/core/driver';
-import { encodeContext } from '../codec/context.js';
-import { MAX_KEY_BYTES } from '../codec/limits.js';
-import { checkText } from '../configuration/check-text.js';
-import type { QuorumMember } from '../configuration/cluster.js';
-import { checkOptions } from '../configuration/option-names.js';
-import type { ConflictPolicy, CrdtType, PrefixConfig } from '../configuration/prefix-config.js';
-import type { QuorumCore } from '../core.js';
-import { isServing, REST } from '../rebalancing/ring-transition.js';
-import { backUp } from '../storage/backup.js';
-import type { QuorumEvent, QuorumTypes } from '../types.js';
+import { encodeContext } from '../codec/context.ts';
+import { MAX_KEY_BYTES } from '../codec/limits.ts';
+import { checkText } from '../configuration/check-text.ts';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import { checkOptions } from '../configuration/option-names.ts';
+import type { ConflictPolicy, CrdtType, PrefixConfig } from '../configuration/prefix-config.ts';
+import type { QuorumCore } from '../core.ts';
+import { isServing, REST } from '../rebalancing/ring-transition.ts';
+import { backUp } from '../storage/backup.ts';
+import type { QuorumEvent, QuorumTypes } from '../types.ts';
 import {
   counterOf,
   type Found,
@@ -27,10 +27,10 @@ import {
   type QuorumMap,
   type QuorumSet,
   setOf,
-} from './crdt-handles.js';
-import { healthOf } from './health.js';
-import { logOversizedRecords } from './oversized-records.js';
-import { checkChange, checkGet, checkKey, checkList, checkPrefix, checkPut } from './request-checks.js';
+} from './crdt-handles.ts';
+import { healthOf } from './health.ts';
+import { logOversizedRecords } from './oversized-records.ts';
+import { checkChange, checkGet, checkKey, checkList, checkPrefix, checkPut } from './request-checks.ts';
 import type {
   AddPrefixResult,
   ChangeNodesOptions,
@@ -42,9 +42,9 @@ import type {
   PutOptions,
   PutResult,
   QuorumBackupResult,
-} from './requests.js';
-import { type QuorumNodeOptions, startQuorumDriver } from './startup.js';
-import { type QuorumStatus, statusOf } from './status.js';
+} from './requests.ts';
+import { type QuorumNodeOptions, startQuorumDriver } from './startup.ts';
+import { type QuorumStatus, statusOf } from './status.ts';
 
 /** Events of a {@link QuorumNode}, including the driver's events. */
 export interface QuorumNodeEvents extends Omit<DriverEvents<QuorumTypes>, 'event'> {

@@ -3,11 +3,11 @@ import { isUint8Array, type OptionNames, outOfRange, wrongType } from '@dsys/cod
 import { checkInteger } from '@dsys/codec/schema';
 import { maskedAddressProblem, unmaskMembers } from '@dsys/core/driver';
 import { checkNodeId } from '@dsys/transport';
-import { decodeContext } from '../codec/context.js';
-import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.js';
-import { checkText } from '../configuration/check-text.js';
-import { checkNewNames, type QuorumMember, ringAfter } from '../configuration/cluster.js';
-import { checkOptions } from '../configuration/option-names.js';
+import { decodeContext } from '../codec/context.ts';
+import { MAX_KEY_BYTES, MAX_PAGE_KEYS } from '../codec/limits.ts';
+import { checkText } from '../configuration/check-text.ts';
+import { checkNewNames, type QuorumMember, ringAfter } from '../configuration/cluster.ts';
+import { checkOptions } from '../configuration/option-names.ts';
 import {
   type ConflictPolicy,
   type CrdtType,
@@ -17,11 +17,11 @@ import {
   type ResolvedPrefixConfig,
   rangesOf,
   ruleOf,
-} from '../configuration/prefix-config.js';
-import { isRemoval } from '../records/crdt.js';
-import type { QuorumState } from '../state.js';
-import { isSameRange, MAX_ADDED_PREFIXES } from '../topology/transition.js';
-import type { QuorumTypes } from '../types.js';
+} from '../configuration/prefix-config.ts';
+import { isRemoval } from '../records/crdt.ts';
+import type { QuorumState } from '../state.ts';
+import { isSameRange, MAX_ADDED_PREFIXES } from '../topology/transition.ts';
+import type { QuorumTypes } from '../types.ts';
 import {
   type ChangeNodesOptions,
   GET_OPTION_NAMES,
@@ -30,7 +30,7 @@ import {
   type ListOptions,
   type PutOptions,
   WRITE_OPTION_NAMES,
-} from './requests.js';
+} from './requests.ts';
 
 const PUT_OPTION_NAMES: OptionNames<PutOptions> = { ...WRITE_OPTION_NAMES, timestampMs: true };
 const CHANGE_OPTION_NAMES: OptionNames<ChangeNodesOptions> = { lost: true, replacePending: true, signal: true };

@@ -2,7 +2,7 @@
 import type { OptionNames } from '@dsys/codec';
 import type { Busy, CallOptions } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import type { FailureReason, LimitReason } from '../types.js';
+import type { FailureReason, LimitReason } from '../types.ts';
 
 /** Options of a read. */
 export interface GetOptions extends CallOptions {

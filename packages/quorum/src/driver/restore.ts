@@ -2,10 +2,10 @@
 import { isMap, resolveOptions, wrongType } from '@dsys/codec';
 import { appendAll, checkNewDisk } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
-import { encodeRecords } from '../codec/records.js';
-import { checkCluster, checkNewNames, identityOf, planOf, type QuorumMember } from '../configuration/cluster.js';
-import { firstRings } from '../rebalancing/ring-transition.js';
-import { inNewStore, type StoreBackup } from '../storage/backup.js';
+import { encodeRecords } from '../codec/records.ts';
+import { checkCluster, checkNewNames, identityOf, planOf, type QuorumMember } from '../configuration/cluster.ts';
+import { firstRings } from '../rebalancing/ring-transition.ts';
+import { inNewStore, type StoreBackup } from '../storage/backup.ts';
 
 /** The single-node cluster that a restore creates. More nodes can join once it runs. */
 export interface RestoreTarget {

@@ -2,17 +2,17 @@
 import { type OptionNames, outOfRange } from '@dsys/codec';
 import type { CoreOf } from '@dsys/core';
 import { type Driver, NODE_OPTION_NAMES, type NodeOptions, startDriver } from '@dsys/core/driver';
-import { MAX_VALUE_BYTES } from '../codec/limits.js';
-import { CODEC } from '../codec/versioned-codec.js';
-import { CLUSTER_OPTION_NAMES, checkCluster, checkNewNames, type QuorumCluster } from '../configuration/cluster.js';
-import { checkOptions } from '../configuration/option-names.js';
-import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.js';
-import { checkNodesSuffice } from '../configuration/prefix-config.js';
-import type { QuorumCore } from '../core.js';
-import { quorumOf } from '../protocol.js';
-import { maxEncodedRecordBytes } from '../records/record.js';
-import type { QuorumTypes } from '../types.js';
-import { defaultQuotaBytes, randomDiskId } from './runtime.js';
+import { MAX_VALUE_BYTES } from '../codec/limits.ts';
+import { CODEC } from '../codec/versioned-codec.ts';
+import { CLUSTER_OPTION_NAMES, checkCluster, checkNewNames, type QuorumCluster } from '../configuration/cluster.ts';
+import { checkOptions } from '../configuration/option-names.ts';
+import { QUORUM_OPTION_NAMES, type QuorumOptions, settingsOf } from '../configuration/options.ts';
+import { checkNodesSuffice } from '../configuration/prefix-config.ts';
+import type { QuorumCore } from '../core.ts';
+import { quorumOf } from '../protocol.ts';
+import { maxEncodedRecordBytes } from '../records/record.ts';
+import type { QuorumTypes } from '../types.ts';
+import { defaultQuotaBytes, randomDiskId } from './runtime.ts';
 
 /**
  * Options of a {@link QuorumNode}: the cluster configuration, this node's ID, transport and storage, and its settings.

@@ -1,16 +1,16 @@
 import { type DriverStatus, maskMember } from '@dsys/core/driver';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember } from '../configuration/cluster.js';
-import { receiversOf } from '../rebalancing/rebalance.js';
-import { nodesOf, type RingStep, STEPS, stageOf } from '../rebalancing/ring-transition.js';
-import { actorIdOf } from '../replication/actor-id.js';
-import { hintCountOf } from '../replication/record-limits.js';
-import type { QuorumState } from '../state.js';
-import { SHARDS } from '../storage/shards.js';
-import { missingFrom, votersOf } from '../topology/agreement.js';
-import { unfinishedIn } from '../topology/barrier.js';
-import { isFilled } from '../topology/own-disk.js';
-import { idsOf } from '../topology/topology.js';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import { receiversOf } from '../rebalancing/rebalance.ts';
+import { nodesOf, type RingStep, STEPS, stageOf } from '../rebalancing/ring-transition.ts';
+import { actorIdOf } from '../replication/actor-id.ts';
+import { hintCountOf } from '../replication/record-limits.ts';
+import type { QuorumState } from '../state.ts';
+import { SHARDS } from '../storage/shards.ts';
+import { missingFrom, votersOf } from '../topology/agreement.ts';
+import { unfinishedIn } from '../topology/barrier.ts';
+import { isFilled } from '../topology/own-disk.ts';
+import { idsOf } from '../topology/topology.ts';
 
 /** One node's view of the membership. */
 export interface RingStatus {

@@ -9,13 +9,13 @@ import { systemClock } from '@dsys/core/driver';
 import type { TestClusterOptions } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { Member } from '../service/member.js';
-import { STORE_OPTION_NAMES, settingsOf } from '../service/options.js';
-import { storeOf } from '../service/store.js';
-import type { QuorumStore, QuorumTuningOptions, StoreDefinition } from '../service/types.js';
+import { Member } from '../service/member.ts';
+import { STORE_OPTION_NAMES, settingsOf } from '../service/options.ts';
+import { storeOf } from '../service/store.ts';
+import type { QuorumStore, QuorumTuningOptions, StoreDefinition } from '../service/types.ts';
 
 export { NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
-export type * from '../service/types.js';
+export type * from '../service/types.ts';
 
 /** Options of {@link testCluster}. */
 export interface QuorumTestClusterOptions<V = unknown>

@@ -8,15 +8,15 @@ import type { Health } from '@dsys/core/driver';
 import { type AdminOptions, listenerFor, metricsRoute } from '@dsys/core/operator';
 import type { ReplicateOptions, WithIo } from '@dsys/core/service-tcp';
 import * as sharedTcp from '@dsys/core/service-tcp/internal';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import { routesOf } from '../operator/routes.js';
-import { Member } from '../service/member.js';
-import { STORE_OPTION_NAMES, settingsOf } from '../service/options.js';
-import { storeOf } from '../service/store.js';
-import type { QuorumStore, QuorumTuningOptions, StoreDefinition } from '../service/types.js';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import { routesOf } from '../operator/routes.ts';
+import { Member } from '../service/member.ts';
+import { STORE_OPTION_NAMES, settingsOf } from '../service/options.ts';
+import { storeOf } from '../service/store.ts';
+import type { QuorumStore, QuorumTuningOptions, StoreDefinition } from '../service/types.ts';
 
 export { joinMetrics, NotApplied, OutcomeUnknown, StartupFailed } from '@dsys/core/service';
-export type * from '../service/types.js';
+export type * from '../service/types.ts';
 
 /** Options of {@link openQuorum}. Those that `replicate` from `@dsys/raft/service` has too mean the same here. */
 export interface OpenQuorumOptions<V = unknown>

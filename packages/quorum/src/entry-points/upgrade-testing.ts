@@ -6,13 +6,13 @@
  */
 import type { CoreOf, Input, Output, Protocol, Rename } from '@dsys/core';
 import { ignoringNextVersion } from '@dsys/core/format';
-import { CODEC, FIRST_CODEC } from '../codec/versioned-codec.js';
-import { CLUSTER_OPTION_NAMES, type QuorumCluster } from '../configuration/cluster.js';
-import { checkOptions } from '../configuration/option-names.js';
-import type { QuorumCore } from '../core.js';
-import type { QuorumMessage } from '../message.js';
-import { quorumOf } from '../protocol.js';
-import type { QuorumTypes } from '../types.js';
+import { CODEC, FIRST_CODEC } from '../codec/versioned-codec.ts';
+import { CLUSTER_OPTION_NAMES, type QuorumCluster } from '../configuration/cluster.ts';
+import { checkOptions } from '../configuration/option-names.ts';
+import type { QuorumCore } from '../core.ts';
+import type { QuorumMessage } from '../message.ts';
+import { quorumOf } from '../protocol.ts';
+import type { QuorumTypes } from '../types.ts';
 
 export { needsNewer } from '@dsys/codec/upgrade-testing';
 

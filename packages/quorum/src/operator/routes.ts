@@ -28,12 +28,12 @@ import {
   type Reply,
   type Routes,
 } from '@dsys/core/operator';
-import type { QuorumMember } from '../configuration/cluster.js';
-import type { PrefixConfig } from '../configuration/prefix-config.js';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import type { AddPrefixResult, ChangeNodesOptions, ChangeNodesResult } from '../driver/requests.js';
-import type { QuorumStatus } from '../driver/status.js';
-import { storeIdOf } from '../topology/store-id.js';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import type { PrefixConfig } from '../configuration/prefix-config.ts';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import type { AddPrefixResult, ChangeNodesOptions, ChangeNodesResult } from '../driver/requests.ts';
+import type { QuorumStatus } from '../driver/status.ts';
+import { storeIdOf } from '../topology/store-id.ts';
 
 /** The JSON response of `GET status`. Later releases may add fields. */
 export interface OperatorStatus

@@ -11,21 +11,21 @@
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { digestIn } from '../anti-entropy/anti-entropy.js';
-import { digestOf } from '../anti-entropy/digest.js';
-import { purge } from '../anti-entropy/tombstone-gc.js';
-import { isGovernedBy } from '../configuration/prefix-config.js';
-import type { MessageBody, MessageOf } from '../message.js';
-import { compareRequestIds, valueBytesOf } from '../records/record.js';
-import { endTransfer, pacedBytesOf, startTransfer, type Transfer, windowOf } from '../replication/flow-control.js';
-import { mergeIn } from '../replication/replica.js';
-import { requestIdOf } from '../replication/requests.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { replyWhenDurable } from '../storage/durability.js';
-import { SHARDS } from '../storage/shards.js';
-import { durableOf, peekDurable, pendingOf, queueWrite, scan } from '../storage/store.js';
-import { MOVING } from './ring-transition.js';
-import { mayRelease, targetsOf } from './transfer-plan.js';
+import { digestIn } from '../anti-entropy/anti-entropy.ts';
+import { digestOf } from '../anti-entropy/digest.ts';
+import { purge } from '../anti-entropy/tombstone-gc.ts';
+import { isGovernedBy } from '../configuration/prefix-config.ts';
+import type { MessageBody, MessageOf } from '../message.ts';
+import { compareRequestIds, valueBytesOf } from '../records/record.ts';
+import { endTransfer, pacedBytesOf, startTransfer, type Transfer, windowOf } from '../replication/flow-control.ts';
+import { mergeIn } from '../replication/replica.ts';
+import { requestIdOf } from '../replication/requests.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { replyWhenDurable } from '../storage/durability.ts';
+import { SHARDS } from '../storage/shards.ts';
+import { durableOf, peekDurable, pendingOf, queueWrite, scan } from '../storage/store.ts';
+import { MOVING } from './ring-transition.ts';
+import { mayRelease, targetsOf } from './transfer-plan.ts';
 
 /** Identifies a stored record: the node's own copy, or a hint for `home`. */
 type Kept = readonly [home: NodeId, key: string];

@@ -17,9 +17,9 @@
  * started, no write can reach only the old replicas, and once old copies are dropped, no request reads them.
  */
 import type { NodeId } from '@dsys/transport';
-import { type Placement, preferenceListOf, type RingPlan, replicasOf } from '../configuration/cluster.js';
-import type { QuorumState } from '../state.js';
-import type { Topology } from '../topology/topology.js';
+import { type Placement, preferenceListOf, type RingPlan, replicasOf } from '../configuration/cluster.ts';
+import type { QuorumState } from '../state.ts';
+import type { Topology } from '../topology/topology.ts';
 
 /** No change is in progress. */
 export const REST = 0;

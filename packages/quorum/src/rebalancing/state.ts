@@ -1,7 +1,7 @@
 /** The state of the transition from one ring to the next. */
 
-import type { Rebalance } from './rebalance.js';
-import type { PlacedRings } from './ring-transition.js';
+import type { Rebalance } from './rebalance.ts';
+import type { PlacedRings } from './ring-transition.ts';
 
 /** The fields that `rebalancing/` adds to the state. */
 export interface RebalancingFields {

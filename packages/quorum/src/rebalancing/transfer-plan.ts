@@ -1,9 +1,9 @@
 /** Decides which records a node must send to whom, and which it may then delete, in the current epoch. */
 import type { NodeId } from '@dsys/transport';
-import { preferenceListOf } from '../configuration/cluster.js';
-import type { QuorumState } from '../state.js';
-import { diskOf, hasRefill, type Topology } from '../topology/topology.js';
-import { joined, MOVING, preferenceListsOf, REST } from './ring-transition.js';
+import { preferenceListOf } from '../configuration/cluster.ts';
+import type { QuorumState } from '../state.ts';
+import { diskOf, hasRefill, type Topology } from '../topology/topology.ts';
+import { joined, MOVING, preferenceListsOf, REST } from './ring-transition.ts';
 
 /** Whether the nodes must scan their keys in this epoch. */
 export const hasWork = ({ step, isCleaning, reserved, disks }: Topology): boolean =>

@@ -29,10 +29,10 @@ import {
   writeString,
   writeVarint,
 } from '@dsys/codec';
-import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../codec/limits.js';
-import type { Rule } from '../configuration/prefix-config.js';
-import { isSameValue } from './record.js';
-import { compareDots, countOf, joinSeen, type Versions } from './version-vector.js';
+import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../codec/limits.ts';
+import type { Rule } from '../configuration/prefix-config.ts';
+import { isSameValue } from './record.ts';
+import { compareDots, countOf, joinSeen, type Versions } from './version-vector.ts';
 
 /** A field of a map. */
 export interface Field {

@@ -1,8 +1,8 @@
 /** The record that a replica stores per key. Merging records is commutative, associative and idempotent. */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { MAX_METADATA_BYTES } from '../codec/limits.js';
-import { mergeVersions, type Versions } from './version-vector.js';
+import { MAX_METADATA_BYTES } from '../codec/limits.ts';
+import { mergeVersions, type Versions } from './version-vector.ts';
 
 /** Identifies one request of one node, uniquely across restarts and disk replacements. */
 export interface RequestId {

@@ -10,7 +10,7 @@
  *     n2 receives the old record of n1             a and b are covered, so they are discarded
  */
 import type { NodeId } from '@dsys/transport';
-import type { ReplicaHistory } from '../storage/disk-record.js';
+import type { ReplicaHistory } from '../storage/disk-record.ts';
 
 /** Identifies one write of a key, or one entry of a version vector. */
 export interface Dot {

@@ -1,8 +1,8 @@
 /** A replica's identity in version vectors. A *dot* is an actor ID with a count, and must identify only one write. */
 
-import type { KeyRecord } from '../records/record.js';
-import { countOf, type Versions, versionName } from '../records/version-vector.js';
-import type { Outputs, QuorumState } from '../state.js';
+import type { KeyRecord } from '../records/record.ts';
+import { countOf, type Versions, versionName } from '../records/version-vector.ts';
+import type { Outputs, QuorumState } from '../state.ts';
 
 /** Returns the node's actor ID, under which its writes appear in version vectors. */
 export const actorIdOf = ({ id, incarnation, history }: QuorumState): string => versionName(id, incarnation, history);

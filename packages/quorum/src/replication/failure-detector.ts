@@ -6,10 +6,10 @@
  * (`retries.ts`).
  */
 import type { NodeId } from '@dsys/transport';
-import { TOPOLOGY_VERSION } from '../codec/limits.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { peersOf, sendProgress } from '../topology/barrier.js';
-import { sendRings } from '../topology/pre-epoch-changes.js';
+import { TOPOLOGY_VERSION } from '../codec/limits.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { peersOf, sendProgress } from '../topology/barrier.ts';
+import { sendRings } from '../topology/pre-epoch-changes.ts';
 
 /** Whether this node sends heartbeats. */
 export const sendsHeartbeats = (s: QuorumState): boolean =>

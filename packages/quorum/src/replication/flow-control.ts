@@ -7,9 +7,9 @@
  *   follows the time that acknowledgements take, so that these transfers leave time for requests.
  */
 import type { NodeId } from '@dsys/transport';
-import type { MessageBody } from '../message.js';
-import { type KeyRecord, valueBytesOf } from '../records/record.js';
-import type { QuorumState } from '../state.js';
+import type { MessageBody } from '../message.ts';
+import { type KeyRecord, valueBytesOf } from '../records/record.ts';
+import type { QuorumState } from '../state.ts';
 
 const MIN_RECORD_BYTES = 512;
 /** Bounds of a peer's window. Only prompt acknowledgements widen it again, so an idle link keeps its size. */

@@ -2,13 +2,13 @@
 
 import { below } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { BOTH, isServing } from '../rebalancing/ring-transition.js';
-import { isSameRecord, type KeyRecord } from '../records/record.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { peekLatest, pendingOf, queueWrite } from '../storage/store.js';
-import { endTransfer, linkTo, pacedBytesOf, startTransfer, windowOf } from './flow-control.js';
-import { BLANK, startPhase } from './requests.js';
-import type { Request } from './state.js';
+import { BOTH, isServing } from '../rebalancing/ring-transition.ts';
+import { isSameRecord, type KeyRecord } from '../records/record.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { peekLatest, pendingOf, queueWrite } from '../storage/store.ts';
+import { endTransfer, linkTo, pacedBytesOf, startTransfer, windowOf } from './flow-control.ts';
+import { BLANK, startPhase } from './requests.ts';
+import type { Request } from './state.ts';
 
 /** Maximum number of hints per batch. */
 const BATCH = 64;

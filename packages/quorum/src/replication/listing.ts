@@ -4,9 +4,9 @@
  */
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { TOPOLOGY_VERSION } from '../codec/limits.js';
-import type { ListedKey, MessageOf } from '../message.js';
-import { isServing, nodesOf, ringsAt, stageOf } from '../rebalancing/ring-transition.js';
+import { TOPOLOGY_VERSION } from '../codec/limits.ts';
+import type { ListedKey, MessageOf } from '../message.ts';
+import { isServing, nodesOf, ringsAt, stageOf } from '../rebalancing/ring-transition.ts';
 import {
   compareRequestIds,
   isDeleted,
@@ -14,14 +14,14 @@ import {
   mapValues,
   mergeRecords,
   metadataBytesOf,
-} from '../records/record.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { SHARDS, shardOf } from '../storage/shards.js';
-import { SCAN_RECORDS } from '../storage/store.js';
-import { isFilled } from '../topology/own-disk.js';
-import type { QuorumInput } from '../types.js';
-import { matchesRule } from './replica.js';
-import { requestIdOf } from './requests.js';
+} from '../records/record.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { SHARDS, shardOf } from '../storage/shards.ts';
+import { SCAN_RECORDS } from '../storage/store.ts';
+import { isFilled } from '../topology/own-disk.ts';
+import type { QuorumInput } from '../types.ts';
+import { matchesRule } from './replica.ts';
+import { requestIdOf } from './requests.ts';
 
 /** A listing that this node coordinates. Immutable. */
 export interface Listing extends Pick<MessageOf<'list'>, 'prefix' | 'after' | 'limit'> {

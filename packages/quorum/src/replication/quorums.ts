@@ -1,10 +1,10 @@
 /** Quorum checks. During a membership change, a request needs a quorum in both the old and the new preference list. */
 
 import type { NodeId } from '@dsys/transport';
-import { replicasOf } from '../configuration/cluster.js';
-import { ringsAt, stageOf } from '../rebalancing/ring-transition.js';
-import type { QuorumState } from '../state.js';
-import type { Request, Responses } from './state.js';
+import { replicasOf } from '../configuration/cluster.ts';
+import { ringsAt, stageOf } from '../rebalancing/ring-transition.ts';
+import type { QuorumState } from '../state.ts';
+import type { Request, Responses } from './state.ts';
 
 /** The quorum size that means a majority of each preference list, whatever its length. */
 export const MAJORITY = 0;

@@ -1,9 +1,9 @@
 /** Read repair (Dynamo §5). After a read, the coordinator updates the replicas that returned a stale record. */
 
-import { isSameRecord } from '../records/record.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { draftOf, lastRequestIdOf, mergeResponses } from './requests.js';
-import type { Request } from './state.js';
+import { isSameRecord } from '../records/record.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { draftOf, lastRequestIdOf, mergeResponses } from './requests.ts';
+import type { Request } from './state.ts';
 
 /** Keeps a read whose client has its result, in order to collect the remaining responses. */
 export function awaitReadRepair(s: QuorumState, number: number, request: Request, out: Outputs): void {

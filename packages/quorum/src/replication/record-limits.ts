@@ -1,11 +1,11 @@
 /** The limits on what a replica stores: siblings, CRDT entries, bytes and hints. */
 
 import type { NodeId } from '@dsys/transport';
-import { MAX_COUNT, MAX_ENTRIES, MAX_METADATA_BYTES, MAX_NAMES } from '../codec/limits.js';
-import type { RefusalReason } from '../message.js';
-import { type KeyRecord, metadataBytesOf, valueBytesOf } from '../records/record.js';
-import type { Versions } from '../records/version-vector.js';
-import type { QuorumState } from '../state.js';
+import { MAX_COUNT, MAX_ENTRIES, MAX_METADATA_BYTES, MAX_NAMES } from '../codec/limits.ts';
+import type { RefusalReason } from '../message.ts';
+import { type KeyRecord, metadataBytesOf, valueBytesOf } from '../records/record.ts';
+import type { Versions } from '../records/version-vector.ts';
+import type { QuorumState } from '../state.ts';
 
 /**
  * Returns the per-replica limit that the record exceeds, if any. Other replicas can accept as much

@@ -5,20 +5,20 @@
 
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { isCrdt, isGovernedBy, ruleOf } from '../configuration/prefix-config.js';
-import type { MessageOf, RefusalReason } from '../message.js';
-import { placeOf } from '../rebalancing/ring-transition.js';
-import { isRemoval, withChange } from '../records/crdt.js';
-import { compareStamps, type KeyRecord, mergeRecords, type RequestId, valueBytesOf } from '../records/record.js';
-import { joinSeen, type Versions, withWrite } from '../records/version-vector.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { replyWhenDurable } from '../storage/durability.js';
-import { exceedsQuota } from '../storage/quota.js';
-import { durableOf, latestOf, peekLatest, queueWrite } from '../storage/store.js';
-import { isFilled } from '../topology/own-disk.js';
-import { diskOf } from '../topology/topology.js';
-import { actorIdOf, maybeChangeActorId } from './actor-id.js';
-import { exceededLimit, isWithinLimits, maxRecordValueBytes } from './record-limits.js';
+import { isCrdt, isGovernedBy, ruleOf } from '../configuration/prefix-config.ts';
+import type { MessageOf, RefusalReason } from '../message.ts';
+import { placeOf } from '../rebalancing/ring-transition.ts';
+import { isRemoval, withChange } from '../records/crdt.ts';
+import { compareStamps, type KeyRecord, mergeRecords, type RequestId, valueBytesOf } from '../records/record.ts';
+import { joinSeen, type Versions, withWrite } from '../records/version-vector.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { replyWhenDurable } from '../storage/durability.ts';
+import { exceedsQuota } from '../storage/quota.ts';
+import { durableOf, latestOf, peekLatest, queueWrite } from '../storage/store.ts';
+import { isFilled } from '../topology/own-disk.ts';
+import { diskOf } from '../topology/topology.ts';
+import { actorIdOf, maybeChangeActorId } from './actor-id.ts';
+import { exceededLimit, isWithinLimits, maxRecordValueBytes } from './record-limits.ts';
 
 /** Responds to a read with the durable record. */
 export function onRead(s: QuorumState, from: NodeId, { ticket, key }: MessageOf<'read'>, out: Outputs): void {

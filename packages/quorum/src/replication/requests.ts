@@ -4,13 +4,13 @@
  */
 
 import type { NodeId } from '@dsys/transport';
-import type { MessageBody } from '../message.js';
-import { joined, placeOf, preferenceListsOf, type RingPosition } from '../rebalancing/ring-transition.js';
-import { type KeyRecord, mergeRecords, type RequestId } from '../records/record.js';
-import type { Outputs, QuorumState } from '../state.js';
-import type { QuorumAnswer } from '../types.js';
-import { hasResponseFrom, MAJORITY } from './quorums.js';
-import type { Request, Responses } from './state.js';
+import type { MessageBody } from '../message.ts';
+import { joined, placeOf, preferenceListsOf, type RingPosition } from '../rebalancing/ring-transition.ts';
+import { type KeyRecord, mergeRecords, type RequestId } from '../records/record.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import type { QuorumAnswer } from '../types.ts';
+import { hasResponseFrom, MAJORITY } from './quorums.ts';
+import type { Request, Responses } from './state.ts';
 
 /** A request that is not in `s.requests` yet. A function that is given a draft may modify it. */
 export type Draft = { -readonly [Field in keyof Request]: Request[Field] };

@@ -1,11 +1,11 @@
 /** Resends the message of a request, without flooding a slow link with copies of a large record. */
 
 import type { NodeId } from '@dsys/transport';
-import type { RequestId } from '../records/record.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { pacedBytesOf } from './flow-control.js';
-import { hasResponseFrom } from './quorums.js';
-import { lastRequestIdOf, mergeResponses, messageOf } from './requests.js';
+import type { RequestId } from '../records/record.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { pacedBytesOf } from './flow-control.ts';
+import { hasResponseFrom } from './quorums.ts';
+import { lastRequestIdOf, mergeResponses, messageOf } from './requests.ts';
 
 /** A record of this size is sent again only after a probe has shown that it was lost. */
 const PROBED_BYTES = 16 << 10;

@@ -1,19 +1,19 @@
 /** Retries or fails a coordinator's request after a timeout, a rejection or a change of its preference list. */
 
 import type { NodeId } from '@dsys/transport';
-import type { Placement } from '../configuration/cluster.js';
-import { ruleOf } from '../configuration/prefix-config.js';
-import type { MessageOf } from '../message.js';
-import type { Outputs, QuorumState } from '../state.js';
-import type { LimitReason } from '../types.js';
-import { finishReadPhase, startReadPhase, startStorePhase, startUpdatePhase } from './coordinator.js';
-import { isQueued } from './flow-control.js';
-import { hasQuorum, hasResponseFrom } from './quorums.js';
-import { readRepair } from './read-repair.js';
-import { answer, failRequest, halfTimeout, requestOf, withResponse } from './requests.js';
-import { resend } from './retransmission.js';
-import { isSloppy, replaceLateReplicas } from './sloppy-quorum.js';
-import type { Request } from './state.js';
+import type { Placement } from '../configuration/cluster.ts';
+import { ruleOf } from '../configuration/prefix-config.ts';
+import type { MessageOf } from '../message.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import type { LimitReason } from '../types.ts';
+import { finishReadPhase, startReadPhase, startStorePhase, startUpdatePhase } from './coordinator.ts';
+import { isQueued } from './flow-control.ts';
+import { hasQuorum, hasResponseFrom } from './quorums.ts';
+import { readRepair } from './read-repair.ts';
+import { answer, failRequest, halfTimeout, requestOf, withResponse } from './requests.ts';
+import { resend } from './retransmission.ts';
+import { isSloppy, replaceLateReplicas } from './sloppy-quorum.ts';
+import type { Request } from './state.ts';
 
 /** Maximum number of times that a slow link extends the deadline of one phase. */
 const MAX_POSTPONEMENTS = 20;

@@ -8,13 +8,13 @@
 
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { fallbackNodesOf } from '../configuration/cluster.js';
-import type { MessageOf } from '../message.js';
-import { BOTH } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { hasResponseFrom } from './quorums.js';
-import { messageOf, replicasFor } from './requests.js';
-import type { Request } from './state.js';
+import { fallbackNodesOf } from '../configuration/cluster.ts';
+import type { MessageOf } from '../message.ts';
+import { BOTH } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { hasResponseFrom } from './quorums.ts';
+import { messageOf, replicasFor } from './requests.ts';
+import type { Request } from './state.ts';
 
 /** Whether the request uses a sloppy quorum. They are disabled while a membership change moves keys. */
 export const isSloppy = (s: QuorumState, request: Request): boolean => request.standIns && s.rings.step < BOTH;

@@ -2,12 +2,12 @@
 
 import type { Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { KeyRecord } from '../records/record.js';
-import type { Dot } from '../records/version-vector.js';
-import type { ReplicaHistory } from '../storage/disk-record.js';
-import type { FailureReason } from '../types.js';
-import type { Link } from './flow-control.js';
-import type { Listing } from './listing.js';
+import type { KeyRecord } from '../records/record.ts';
+import type { Dot } from '../records/version-vector.ts';
+import type { ReplicaHistory } from '../storage/disk-record.ts';
+import type { FailureReason } from '../types.ts';
+import type { Link } from './flow-control.ts';
+import type { Listing } from './listing.ts';
 
 /** The fields that `replication/` adds to the state. */
 export interface ReplicationFields {

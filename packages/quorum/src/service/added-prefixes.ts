@@ -5,9 +5,9 @@
  */
 import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
-import { checkCluster } from '../configuration/cluster.js';
-import type { QuorumState } from '../state.js';
-import type { Settings } from './options.js';
+import { checkCluster } from '../configuration/cluster.ts';
+import type { QuorumState } from '../state.ts';
+import type { Settings } from './options.ts';
 
 /** The settings that must equal those with which the store was created. */
 export type InitialSettings = Pick<Settings, 'replication' | 'rules'>;

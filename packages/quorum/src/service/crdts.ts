@@ -1,11 +1,11 @@
 /** Typed counters, sets and maps on top of the node's byte-valued ones. */
 import * as shared from '@dsys/core/service/internal';
-import type { PutResult } from '../driver/requests.js';
-import { isSameValue } from '../records/record.js';
-import { Call } from './call.js';
-import { ContentIds } from './content-ids.js';
-import type { Member } from './member.js';
-import type { StoreCounter, StoreMap, StoreReadOptions, StoreSet, StoreWriteOptions } from './types.js';
+import type { PutResult } from '../driver/requests.ts';
+import { isSameValue } from '../records/record.ts';
+import { Call } from './call.ts';
+import { ContentIds } from './content-ids.ts';
+import type { Member } from './member.ts';
+import type { StoreCounter, StoreMap, StoreReadOptions, StoreSet, StoreWriteOptions } from './types.ts';
 
 export const READ_NAMES: readonly string[] = ['r'];
 export const WRITE_NAMES: readonly string[] = ['w', 'sloppyQuorum'];

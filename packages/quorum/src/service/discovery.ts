@@ -12,10 +12,10 @@ import type { Peer } from '@dsys/core';
 import { StartupFailed } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { checkNodesSuffice } from '../configuration/prefix-config.js';
-import { idsOf } from '../topology/topology.js';
-import { type InitialSettings, initialSettingsFrom } from './added-prefixes.js';
-import { checkNewId, type Settings } from './options.js';
+import { checkNodesSuffice } from '../configuration/prefix-config.ts';
+import { idsOf } from '../topology/topology.ts';
+import { type InitialSettings, initialSettingsFrom } from './added-prefixes.ts';
+import { checkNewId, type Settings } from './options.ts';
 
 const ROUND_INTERVAL_MS = 100;
 

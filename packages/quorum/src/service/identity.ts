@@ -12,7 +12,7 @@ import type { Peer } from '@dsys/core';
 import { StartupFailed } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { SnapshotStore } from '@dsys/wal';
-import type { Settings } from './options.js';
+import type { Settings } from './options.ts';
 
 /** Marks the disk record and the connections of a store. The topology has the cluster's random ID. */
 export const STORE = 'quorum';

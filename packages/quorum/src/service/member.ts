@@ -4,11 +4,11 @@ import { type Clock, NotInitialized } from '@dsys/core/driver';
 import type { ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import type { Transport } from '@dsys/transport';
-import { QuorumNode } from '../driver/quorum-node.js';
-import { ClusterConfigMismatch } from '../storage/recover.js';
-import { idsOf } from '../topology/topology.js';
-import { type InitialSettings, initialSettingsFrom, prefixesReply } from './added-prefixes.js';
-import { discover } from './discovery.js';
+import { QuorumNode } from '../driver/quorum-node.ts';
+import { ClusterConfigMismatch } from '../storage/recover.ts';
+import { idsOf } from '../topology/topology.ts';
+import { type InitialSettings, initialSettingsFrom, prefixesReply } from './added-prefixes.ts';
+import { discover } from './discovery.ts';
 import {
   checkRestoredOnce,
   isRestored,
@@ -17,13 +17,13 @@ import {
   restoredRecordOf,
   STORE,
   splitRecordOf,
-} from './identity.js';
-import type { Settings } from './options.js';
-import { checkPeers, viewOf } from './peer-checks.js';
-import { awaitedBy } from './readiness.js';
-import { isSoleInitialMember, separateStores } from './restored.js';
-import type { StoreEvents, StoreMemberInfo } from './types.js';
-import { UpdateQueues } from './update-queues.js';
+} from './identity.ts';
+import type { Settings } from './options.ts';
+import { checkPeers, viewOf } from './peer-checks.ts';
+import { awaitedBy } from './readiness.ts';
+import { isSoleInitialMember, separateStores } from './restored.ts';
+import type { StoreEvents, StoreMemberInfo } from './types.ts';
+import { UpdateQueues } from './update-queues.ts';
 
 const READY_POLL_MS = 20;
 const CHECK_INTERVAL_MS = 1_000;

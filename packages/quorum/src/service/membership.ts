@@ -2,13 +2,13 @@
 import { wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { QuorumMember } from '../configuration/cluster.js';
-import type { ChangeNodesResult } from '../driver/requests.js';
-import { idsOf } from '../topology/topology.js';
-import { Call } from './call.js';
-import type { Member } from './member.js';
-import { checkNewId } from './options.js';
-import type { StoreMembers } from './types.js';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import type { ChangeNodesResult } from '../driver/requests.ts';
+import { idsOf } from '../topology/topology.ts';
+import { Call } from './call.ts';
+import type { Member } from './member.ts';
+import { checkNewId } from './options.ts';
+import type { StoreMembers } from './types.ts';
 
 const POLL_MS = 20;
 const CHANGED: ChangeNodesResult = { outcome: 'changed' };

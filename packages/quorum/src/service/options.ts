@@ -1,9 +1,9 @@
 /** Validates the options of a store before anything is opened. */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import { checkCluster, type QuorumCluster } from '../configuration/cluster.js';
-import { settingsOf as nodeSettingsOf } from '../configuration/options.js';
-import type { QuorumTuningOptions, StoreDefinition } from './types.js';
+import { checkCluster, type QuorumCluster } from '../configuration/cluster.ts';
+import { settingsOf as nodeSettingsOf } from '../configuration/options.ts';
+import type { QuorumTuningOptions, StoreDefinition } from './types.ts';
 
 type StoreOptions<V> = shared.CommonOptions<QuorumTuningOptions> & StoreDefinition<V>;
 

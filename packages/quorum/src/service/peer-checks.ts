@@ -8,9 +8,9 @@
 import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import { storeIdOf } from '../topology/store-id.js';
-import { latestRingIn } from './discovery.js';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import { storeIdOf } from '../topology/store-id.ts';
+import { latestRingIn } from './discovery.ts';
 
 /** The result of one round of requests. */
 export interface PeerReport {

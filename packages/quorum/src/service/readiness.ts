@@ -1,6 +1,6 @@
 import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
-import type { QuorumNode } from '../driver/quorum-node.js';
+import type { QuorumNode } from '../driver/quorum-node.ts';
 
 /**
  * Returns what a starting node is waiting for, or null if it is ready.

@@ -7,8 +7,8 @@
  */
 import type { Peer } from '@dsys/core';
 import * as shared from '@dsys/core/service/internal';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import type { Settings } from './options.js';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import type { Settings } from './options.ts';
 
 /** Whether the node is the only member, and has never begun to add another. */
 export function isSoleInitialMember(node: QuorumNode): boolean {

@@ -1,9 +1,9 @@
 /** Builds the public object of a running node. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { NotApplied } from '@dsys/core/service';
-import { ruleOf } from '../configuration/prefix-config.js';
-import { isSameValue } from '../records/record.js';
-import { Call } from './call.js';
+import { ruleOf } from '../configuration/prefix-config.ts';
+import { isSameValue } from '../records/record.ts';
+import { Call } from './call.ts';
 import {
   counterOf,
   mapOf,
@@ -13,11 +13,11 @@ import {
   setOf,
   WRITE_NAMES,
   writeOptions,
-} from './crdts.js';
-import type { Member } from './member.js';
-import { membersOf } from './membership.js';
-import { checkResolver } from './options.js';
-import type { QuorumStore, Resolver, StoreGetOptions, StorePutOptions } from './types.js';
+} from './crdts.ts';
+import type { Member } from './member.ts';
+import { membersOf } from './membership.ts';
+import { checkResolver } from './options.ts';
+import type { QuorumStore, Resolver, StoreGetOptions, StorePutOptions } from './types.ts';
 
 const GET_NAMES = [...READ_NAMES, 'resolve'];
 const PUT_NAMES = [...WRITE_NAMES, 'context'];

@@ -1,11 +1,11 @@
 /** The public types of `openQuorum`. */
 import type { Renewable, ServiceCallOptions, ServiceEvents, ServiceHealth } from '@dsys/core/service';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumCluster } from '../configuration/cluster.js';
-import type { ConflictPolicy, PrefixConfig } from '../configuration/prefix-config.js';
-import type { QuorumNode } from '../driver/quorum-node.js';
-import type { GetOptions, PutOptions } from '../driver/requests.js';
-import type { QuorumNodeOptions } from '../driver/startup.js';
+import type { QuorumCluster } from '../configuration/cluster.ts';
+import type { ConflictPolicy, PrefixConfig } from '../configuration/prefix-config.ts';
+import type { QuorumNode } from '../driver/quorum-node.ts';
+import type { GetOptions, PutOptions } from '../driver/requests.ts';
+import type { QuorumNodeOptions } from '../driver/startup.ts';
 
 /** The settings of the underlying node that `nodeOptions` accepts. */
 export type QuorumTuningOptions = Pick<

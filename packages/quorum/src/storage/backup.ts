@@ -8,14 +8,14 @@
 import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { MAX_NAMES } from '../codec/limits.js';
-import { decodeRecord, encodeRecords } from '../codec/records.js';
-import { identityOf, planOf, type RingPlan, rulesOf } from '../configuration/cluster.js';
-import { REST } from '../rebalancing/ring-transition.js';
-import { isDeleted, type KeyRecord, mapValues, mergeRecords } from '../records/record.js';
-import { countOf, versionName } from '../records/version-vector.js';
-import type { QuorumState } from '../state.js';
-import type { QuorumRecord } from './disk-record.js';
+import { MAX_NAMES } from '../codec/limits.ts';
+import { decodeRecord, encodeRecords } from '../codec/records.ts';
+import { identityOf, planOf, type RingPlan, rulesOf } from '../configuration/cluster.ts';
+import { REST } from '../rebalancing/ring-transition.ts';
+import { isDeleted, type KeyRecord, mapValues, mergeRecords } from '../records/record.ts';
+import { countOf, versionName } from '../records/version-vector.ts';
+import type { QuorumState } from '../state.ts';
+import type { QuorumRecord } from './disk-record.ts';
 
 /** The merged contents of a backup, as returned by {@link openStoreBackup}. */
 export interface StoreBackup {

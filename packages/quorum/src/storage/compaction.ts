@@ -4,11 +4,11 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { QuorumState } from '../state.js';
-import type { QuorumRecord } from './disk-record.js';
-import { SHARDS } from './shards.js';
-import type { Change, Compaction } from './state.js';
-import { bytesOf, changeBytes, durableOf, largestRecord, latestOf, pendingOf, recordOf, scan } from './store.js';
+import type { QuorumState } from '../state.ts';
+import type { QuorumRecord } from './disk-record.ts';
+import { SHARDS } from './shards.ts';
+import type { Change, Compaction } from './state.ts';
+import { bytesOf, changeBytes, durableOf, largestRecord, latestOf, pendingOf, recordOf, scan } from './store.ts';
 
 /**
  * Advances compaction by appending live records to `writes`. When it finishes, returns the position up to which the log

@@ -1,11 +1,11 @@
 /** The records of a node's log. Recovery replays them in order, and later records supersede earlier ones. */
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { RingPlan } from '../configuration/cluster.js';
-import type { Fence } from '../message.js';
-import type { Rings } from '../rebalancing/ring-transition.js';
-import type { KeyRecord } from '../records/record.js';
-import type { StoredTopology } from '../topology/state.js';
+import type { RingPlan } from '../configuration/cluster.ts';
+import type { Fence } from '../message.ts';
+import type { Rings } from '../rebalancing/ring-transition.ts';
+import type { KeyRecord } from '../records/record.ts';
+import type { StoredTopology } from '../topology/state.ts';
 
 /** Records the data that a replica has lost. The replica's actor ID is derived from this record. Immutable. */
 export interface ReplicaHistory {

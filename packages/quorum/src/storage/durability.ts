@@ -1,13 +1,13 @@
 /** Tracks durable and pending writes. An acknowledgement is held back until the record is durable. */
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import { TOPOLOGY_VERSION } from '../codec/limits.js';
-import { identityOf, planOf } from '../configuration/cluster.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { advanceCompaction, maxLoggedBytes, memoryBytesOf } from './compaction.js';
-import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.js';
-import type { Change, DeferredReply } from './state.js';
-import { applyDurable, changeBytes, largestRecord, pendingOf, recordOf, setPending } from './store.js';
+import { TOPOLOGY_VERSION } from '../codec/limits.ts';
+import { identityOf, planOf } from '../configuration/cluster.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { advanceCompaction, maxLoggedBytes, memoryBytesOf } from './compaction.ts';
+import { NOTHING_COLLECTED, type QuorumRecord } from './disk-record.ts';
+import type { Change, DeferredReply } from './state.ts';
+import { applyDurable, changeBytes, largestRecord, pendingOf, recordOf, setPending } from './store.ts';
 
 const NO_CHANGES: readonly Change[] = [];
 

@@ -7,7 +7,7 @@
  * The hash is public, so a client can make its keys collide. Keys that do not fit in their bucket go to a `Map`, whose
  * hash is seeded by the runtime. A lookup therefore takes bounded time for any keys.
  */
-import { hashOf } from './shards.js';
+import { hashOf } from './shards.ts';
 
 /** The slot that stands for no key. */
 export const NO_SLOT = 0;

@@ -2,9 +2,9 @@
  * Gives each key a *slot*, a small positive integer that identifies the key until it is deleted. Everything else about a key is
  * in typed arrays that are indexed by slot, so the garbage collector has only the key itself to trace.
  */
-import { HashTable, NO_SLOT, TABLE_BITS } from './hash-table.js';
-import { Rows } from './rows.js';
-import { hashOf, SHARDS, shardOf } from './shards.js';
+import { HashTable, NO_SLOT, TABLE_BITS } from './hash-table.ts';
+import { Rows } from './rows.ts';
+import { hashOf, SHARDS, shardOf } from './shards.ts';
 
 /** The columns of `links`. */
 const NEXT = 0;

@@ -2,8 +2,8 @@
  * The memory quota. A node needs the most JavaScript heap during a restart, when it holds every record of its log. If it runs
  * out of heap it cannot even restart, so it refuses to grow well before that. Deletes are always accepted.
  */
-import { isDeleted, type KeyRecord, metadataBytesOf } from '../records/record.js';
-import type { QuorumState } from '../state.js';
+import { isDeleted, type KeyRecord, metadataBytesOf } from '../records/record.ts';
+import type { QuorumState } from '../state.ts';
 
 /** The heap that is reserved for a key and for each value, apart from the text of the key and its version metadata. */
 const KEY_OVERHEAD = 500;

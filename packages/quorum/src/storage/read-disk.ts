@@ -3,9 +3,9 @@ import { wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import type { RingPlan } from '../configuration/cluster.js';
-import { type RingStep, STEPS } from '../rebalancing/ring-transition.js';
-import { replay } from './replay.js';
+import type { RingPlan } from '../configuration/cluster.ts';
+import { type RingStep, STEPS } from '../rebalancing/ring-transition.ts';
+import { replay } from './replay.ts';
 
 /** Summary of a stopped node's storage. */
 export interface DiskState {

@@ -5,11 +5,11 @@
  */
 import { ByteReader, writeFixedBytes, writerPool } from '@dsys/codec';
 import { type OnPlaced, Slabs } from '@dsys/core/slabs';
-import { readRecord, writeRecord } from '../codec/fields.js';
-import { type KeyRecord, mapValues, valueBytesOf } from '../records/record.js';
-import { NO_SLOT } from './hash-table.js';
-import { KeyIndex } from './key-index.js';
-import { Rows } from './rows.js';
+import { readRecord, writeRecord } from '../codec/fields.ts';
+import { type KeyRecord, mapValues, valueBytesOf } from '../records/record.ts';
+import { NO_SLOT } from './hash-table.ts';
+import { KeyIndex } from './key-index.ts';
+import { Rows } from './rows.ts';
 
 /** The columns of `locations`. */
 const SLAB = 0;

@@ -3,12 +3,12 @@ import { type Identity, runToCompletion } from '@dsys/core';
 import { type LogFormat, readLog } from '@dsys/core/format';
 import type { NodeId } from '@dsys/transport';
 import type { StoredRecord } from '@dsys/wal';
-import { CODEC } from '../codec/versioned-codec.js';
-import type { RingPlan } from '../configuration/cluster.js';
-import type { Rings } from '../rebalancing/ring-transition.js';
-import type { StoredTopology } from '../topology/state.js';
-import { type GcState, NOTHING_COLLECTED, type QuorumRecord, type ReplicaHistory } from './disk-record.js';
-import { RecordTable } from './record-table.js';
+import { CODEC } from '../codec/versioned-codec.ts';
+import type { RingPlan } from '../configuration/cluster.ts';
+import type { Rings } from '../rebalancing/ring-transition.ts';
+import type { StoredTopology } from '../topology/state.ts';
+import { type GcState, NOTHING_COLLECTED, type QuorumRecord, type ReplicaHistory } from './disk-record.ts';
+import { RecordTable } from './record-table.ts';
 
 /** The state that a node's log describes. */
 export interface ReplayedState {

@@ -2,11 +2,11 @@
 
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { MessageBody } from '../message.js';
-import type { PlacedRings, RingPosition } from '../rebalancing/ring-transition.js';
-import type { KeyRecord } from '../records/record.js';
-import type { StoredTopology } from '../topology/state.js';
-import type { GcState, ReplicaHistory } from './disk-record.js';
+import type { MessageBody } from '../message.ts';
+import type { PlacedRings, RingPosition } from '../rebalancing/ring-transition.ts';
+import type { KeyRecord } from '../records/record.ts';
+import type { StoredTopology } from '../topology/state.ts';
+import type { GcState, ReplicaHistory } from './disk-record.ts';
 
 /** The fields that `storage/` adds to the state. */
 export interface StorageFields {

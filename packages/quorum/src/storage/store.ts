@@ -1,15 +1,15 @@
 /** A node's keys and hints in memory: the durable records, and the changes that are not durable yet. */
 import type { NodeId } from '@dsys/transport';
-import { emptyTree, updateTree } from '../anti-entropy/merkle-tree.js';
-import { isSameLayout, type Placement } from '../configuration/cluster.js';
-import { isDeleted, type KeyRecord, maxEncodedRecordBytes, metadataBytesOf, valueBytesOf } from '../records/record.js';
-import type { QuorumState } from '../state.js';
-import type { QuorumRecord } from './disk-record.js';
-import { NO_SLOT } from './hash-table.js';
-import { heapBytesOf } from './quota.js';
-import { RecordTable } from './record-table.js';
-import { SHARDS } from './shards.js';
-import type { Change, PendingRecord } from './state.js';
+import { emptyTree, updateTree } from '../anti-entropy/merkle-tree.ts';
+import { isSameLayout, type Placement } from '../configuration/cluster.ts';
+import { isDeleted, type KeyRecord, maxEncodedRecordBytes, metadataBytesOf, valueBytesOf } from '../records/record.ts';
+import type { QuorumState } from '../state.ts';
+import type { QuorumRecord } from './disk-record.ts';
+import { NO_SLOT } from './hash-table.ts';
+import { heapBytesOf } from './quota.ts';
+import { RecordTable } from './record-table.ts';
+import { SHARDS } from './shards.ts';
+import type { Change, PendingRecord } from './state.ts';
 
 /** Returns the latest record of a key, which may not be durable yet. */
 export function latestOf(s: QuorumState, home: NodeId, key: string): KeyRecord | null {

@@ -1,11 +1,11 @@
 /** The acceptor role for the next epoch. It responds only once its promise or vote is durable. */
 import { afterAccept, afterPrepare, type Vote } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import { ringHashOf } from '../configuration/cluster.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { hasLostDisk } from './own-disk.js';
-import type { BallotMessage, StoredTopology } from './state.js';
-import type { Disk, Topology } from './topology.js';
+import { ringHashOf } from '../configuration/cluster.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { hasLostDisk } from './own-disk.ts';
+import type { BallotMessage, StoredTopology } from './state.ts';
+import type { Disk, Topology } from './topology.ts';
 
 /** Handles phase 1 or phase 2 of a ballot. */
 export function onBallot(

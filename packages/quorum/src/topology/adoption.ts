@@ -7,23 +7,23 @@ import {
   ringHashOf,
   withAddresses,
   withPrefixes,
-} from '../configuration/cluster.js';
-import { startRebalance } from '../rebalancing/rebalance.js';
-import { BOTH, NEW, nodesOf, type PlacedRings, STEPS } from '../rebalancing/ring-transition.js';
-import { hasWork } from '../rebalancing/transfer-plan.js';
-import { unansweredMs } from '../replication/failure-detector.js';
-import { restartListings } from '../replication/listing.js';
-import { failAllRequests } from '../replication/requests.js';
-import { restartRequests } from '../replication/retries.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { recordCountOf, usePlacement } from '../storage/store.js';
-import { sendDurableResponses } from './acceptor.js';
-import { peersOf, sendProgress } from './barrier.js';
-import { reach } from './peers.js';
-import { onRingsDurable } from './pre-epoch-changes.js';
-import { finishRequests } from './requests.js';
-import type { StoredTopology } from './state.js';
-import { completeRingOf, diskOf, idsOf, isAdmitted, isSettled, participantsOf, type Topology } from './topology.js';
+} from '../configuration/cluster.ts';
+import { startRebalance } from '../rebalancing/rebalance.ts';
+import { BOTH, NEW, nodesOf, type PlacedRings, STEPS } from '../rebalancing/ring-transition.ts';
+import { hasWork } from '../rebalancing/transfer-plan.ts';
+import { unansweredMs } from '../replication/failure-detector.ts';
+import { restartListings } from '../replication/listing.ts';
+import { failAllRequests } from '../replication/requests.ts';
+import { restartRequests } from '../replication/retries.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { recordCountOf, usePlacement } from '../storage/store.ts';
+import { sendDurableResponses } from './acceptor.ts';
+import { peersOf, sendProgress } from './barrier.ts';
+import { reach } from './peers.ts';
+import { onRingsDurable } from './pre-epoch-changes.ts';
+import { finishRequests } from './requests.ts';
+import type { StoredTopology } from './state.ts';
+import { completeRingOf, diskOf, idsOf, isAdmitted, isSettled, participantsOf, type Topology } from './topology.ts';
 
 /** Requests that the write at the end of this step persist a newer epoch. A proposer `announces` it to all nodes. */
 export function learn(

@@ -7,7 +7,7 @@
  */
 import { type Ballot, highestVotes, type Vote } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import { completeRingOf, diskOf, type Epoch, idsOf, type Topology } from './topology.js';
+import { completeRingOf, diskOf, type Epoch, idsOf, type Topology } from './topology.ts';
 
 /** The nodes that decide an epoch. */
 export interface Quorum {

@@ -3,10 +3,10 @@
  * complete. The topology advances only after all have done so, which keeps any two nodes within one step of each other.
  */
 import type { NodeId } from '@dsys/transport';
-import { nodesOf } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { votersOf } from './agreement.js';
-import { epochOf, type Progress } from './state.js';
+import { nodesOf } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { votersOf } from './agreement.ts';
+import { epochOf, type Progress } from './state.ts';
 import {
   awaitedIn,
   compareEpochs,
@@ -16,8 +16,8 @@ import {
   isSettled,
   participantsOf,
   type Topology,
-} from './topology.js';
-import type { Command } from './transition.js';
+} from './topology.ts';
+import type { Command } from './transition.ts';
 
 /** Returns the interval at which a node repeats the messages that a change is waiting for. */
 export const pollIntervalOf = ({ settings }: QuorumState): number => Math.ceil(settings.requestTimeoutMs / 8);

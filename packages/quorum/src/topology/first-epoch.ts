@@ -7,13 +7,13 @@
  * and its writes would look overwritten. It therefore holds client requests until a majority has responded.
  */
 import type { NodeId } from '@dsys/transport';
-import { TOPOLOGY_VERSION, VERSION } from '../codec/limits.js';
-import { isServing, REST } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { voteOf } from './acceptor.js';
-import { majorityOf, type Quorum } from './agreement.js';
-import { startRefill } from './pre-epoch-refill.js';
-import type { HeldRequest, Progress } from './state.js';
+import { TOPOLOGY_VERSION, VERSION } from '../codec/limits.ts';
+import { isServing, REST } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { voteOf } from './acceptor.ts';
+import { majorityOf, type Quorum } from './agreement.ts';
+import { startRefill } from './pre-epoch-refill.ts';
+import type { HeldRequest, Progress } from './state.ts';
 
 /** Whether this node is a member of a ring that no change in format version 1 is replacing. */
 export const hasStableRing = ({ rings, latestRings }: QuorumState): boolean =>

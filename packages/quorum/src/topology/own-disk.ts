@@ -1,6 +1,6 @@
 /** Whether this node's disk can be relied on to have every write that the node has acknowledged. */
-import type { QuorumState } from '../state.js';
-import { diskOf } from './topology.js';
+import type { QuorumState } from '../state.ts';
+import { diskOf } from './topology.ts';
 
 /** Whether the node's options or log show that its disk is a replacement, or has lost writes. */
 export const hasLostDisk = ({ settings, history }: QuorumState): boolean =>

@@ -1,8 +1,8 @@
 /** Keeps the transport's peer list in step with the membership. */
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember } from '../configuration/cluster.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { allMembersOf, type Topology } from './topology.js';
+import type { QuorumMember } from '../configuration/cluster.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { allMembersOf, type Topology } from './topology.ts';
 
 /** Passes the addresses of all nodes to the transport, if there are any. The nodes of `before` stay for now. */
 export function reach({ rings, initialPlacement }: QuorumState, out: Outputs, before?: Topology): void {

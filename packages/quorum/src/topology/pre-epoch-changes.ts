@@ -5,7 +5,7 @@
  * the operator's requests meanwhile, such as declaring a node lost. The older release of `mockUpgrade` also runs it.
  */
 import type { NodeId } from '@dsys/transport';
-import { purge } from '../anti-entropy/tombstone-gc.js';
+import { purge } from '../anti-entropy/tombstone-gc.ts';
 import {
   type Placement,
   placementOf,
@@ -14,9 +14,9 @@ import {
   type RingPlan,
   ringAfter,
   ringHashOf,
-} from '../configuration/cluster.js';
-import type { MessageBody } from '../message.js';
-import { startRebalance } from '../rebalancing/rebalance.js';
+} from '../configuration/cluster.ts';
+import type { MessageBody } from '../message.ts';
+import { startRebalance } from '../rebalancing/rebalance.ts';
 import {
   BOTH,
   firstRings,
@@ -31,15 +31,15 @@ import {
   type RingPosition,
   STEPS,
   stageOf,
-} from '../rebalancing/ring-transition.js';
-import { restartListings } from '../replication/listing.js';
-import { failAllRequests } from '../replication/requests.js';
-import { restartRequests } from '../replication/retries.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { durableOf, queueWrite, usePlacement } from '../storage/store.js';
-import type { QuorumInput } from '../types.js';
-import { hasLostDisk } from './own-disk.js';
-import { reach } from './peers.js';
+} from '../rebalancing/ring-transition.ts';
+import { restartListings } from '../replication/listing.ts';
+import { failAllRequests } from '../replication/requests.ts';
+import { restartRequests } from '../replication/retries.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { durableOf, queueWrite, usePlacement } from '../storage/store.ts';
+import type { QuorumInput } from '../types.ts';
+import { hasLostDisk } from './own-disk.ts';
+import { reach } from './peers.ts';
 
 type ChangeNodes = Extract<QuorumInput, { type: 'changeNodes' }>;
 type RingMessage = Extract<MessageBody, { type: 'ring' }>;

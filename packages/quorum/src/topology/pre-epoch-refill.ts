@@ -10,11 +10,11 @@
  * Progress is not stored. After a restart the node verifies all branches again, and transfers only the records that differ.
  */
 import type { NodeId } from '@dsys/transport';
-import { BRANCHES } from '../anti-entropy/anti-entropy.js';
-import { branchHashes, FAN_OUT, leafHash } from '../anti-entropy/merkle-tree.js';
-import type { MessageBody, TreeNodeHash } from '../message.js';
-import { isServing, ringsAt } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
+import { BRANCHES } from '../anti-entropy/anti-entropy.ts';
+import { branchHashes, FAN_OUT, leafHash } from '../anti-entropy/merkle-tree.ts';
+import type { MessageBody, TreeNodeHash } from '../message.ts';
+import { isServing, ringsAt } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
 
 /** The unverified branches of one peer, each with the peer's hashes of the unverified leaves, or null until the peer has sent them. */
 type Unverified = Map<number, readonly TreeNodeHash[] | null>;

@@ -5,9 +5,9 @@
 import { below } from '@dsys/core';
 import { compareBallots } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import type { Outputs, QuorumState } from '../state.js';
-import { voteOf } from './acceptor.js';
-import { learn } from './adoption.js';
+import type { Outputs, QuorumState } from '../state.ts';
+import { voteOf } from './acceptor.ts';
+import { learn } from './adoption.ts';
 import {
   earlierValueOf,
   firstQuorum,
@@ -20,13 +20,13 @@ import {
   withAccept,
   withPromise,
   withValue,
-} from './agreement.js';
-import { advanceCommandOf, candidatesOf, pollIntervalOf, replacedIn } from './barrier.js';
-import { mayDecideFirstEpoch } from './first-epoch.js';
-import { onRequestDecided, onRequestRefused } from './requests.js';
-import { type Attempt, type BallotMessage, epochOf, type OperatorRequest } from './state.js';
-import { idsOf, isAdmitted, type Topology } from './topology.js';
-import { initialTopology, transition } from './transition.js';
+} from './agreement.ts';
+import { advanceCommandOf, candidatesOf, pollIntervalOf, replacedIn } from './barrier.ts';
+import { mayDecideFirstEpoch } from './first-epoch.ts';
+import { onRequestDecided, onRequestRefused } from './requests.ts';
+import { type Attempt, type BallotMessage, epochOf, type OperatorRequest } from './state.ts';
+import { idsOf, isAdmitted, type Topology } from './topology.ts';
+import { initialTopology, transition } from './transition.ts';
 
 type Of<Type extends BallotMessage['type']> = Extract<BallotMessage, { type: Type }>;
 

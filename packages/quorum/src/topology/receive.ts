@@ -1,17 +1,17 @@
 /** Validates the sender and the epoch of a topology message, and passes it to the role that handles it. */
 import type { NodeId } from '@dsys/transport';
-import { ringHashOf } from '../configuration/cluster.js';
-import type { MessageBody } from '../message.js';
-import { resendTo } from '../rebalancing/rebalance.js';
-import { nodesOf, placeOf, type RingPosition } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
-import { onBallot } from './acceptor.js';
-import { learn } from './adoption.js';
-import { sendProgress } from './barrier.js';
-import { hasStableRing, onFirstProgress } from './first-epoch.js';
-import { onCompetingBallot, onResponse } from './proposer.js';
-import { type BallotMessage, epochOf, type Progress, type TopologyMessage } from './state.js';
-import { compareEpochs, type Epoch, idsOf, isAdmitted, participantsOf, type Topology } from './topology.js';
+import { ringHashOf } from '../configuration/cluster.ts';
+import type { MessageBody } from '../message.ts';
+import { resendTo } from '../rebalancing/rebalance.ts';
+import { nodesOf, placeOf, type RingPosition } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import { onBallot } from './acceptor.ts';
+import { learn } from './adoption.ts';
+import { sendProgress } from './barrier.ts';
+import { hasStableRing, onFirstProgress } from './first-epoch.ts';
+import { onCompetingBallot, onResponse } from './proposer.ts';
+import { type BallotMessage, epochOf, type Progress, type TopologyMessage } from './state.ts';
+import { compareEpochs, type Epoch, idsOf, isAdmitted, participantsOf, type Topology } from './topology.ts';
 
 /** Whether the message belongs to the agreement on the topology. */
 export const isTopologyMessage = <Message extends MessageBody>(

@@ -1,14 +1,14 @@
 /** Operator requests, from the call until the change has finished. */
-import { TOPOLOGY_VERSION } from '../codec/limits.js';
-import { ringAfter } from '../configuration/cluster.js';
-import { isServing, NEW, REST } from '../rebalancing/ring-transition.js';
-import type { Outputs, QuorumState } from '../state.js';
-import type { QuorumAnswer, QuorumInput } from '../types.js';
-import { needsPreEpochChange, tooOldMembers } from './first-epoch.js';
-import { changeNodes } from './pre-epoch-changes.js';
-import type { OperatorRequest, RunningRequest } from './state.js';
-import { isSameMembers, type Topology } from './topology.js';
-import { isSameRange } from './transition.js';
+import { TOPOLOGY_VERSION } from '../codec/limits.ts';
+import { ringAfter } from '../configuration/cluster.ts';
+import { isServing, NEW, REST } from '../rebalancing/ring-transition.ts';
+import type { Outputs, QuorumState } from '../state.ts';
+import type { QuorumAnswer, QuorumInput } from '../types.ts';
+import { needsPreEpochChange, tooOldMembers } from './first-epoch.ts';
+import { changeNodes } from './pre-epoch-changes.ts';
+import type { OperatorRequest, RunningRequest } from './state.ts';
+import { isSameMembers, type Topology } from './topology.ts';
+import { isSameRange } from './transition.ts';
 
 /** Queues an operator's request for the proposer. */
 export function submit(

@@ -3,12 +3,12 @@
 import type { Ref } from '@dsys/core';
 import type { Ballot, Vote } from '@dsys/core/synod';
 import type { NodeId } from '@dsys/transport';
-import type { Placement } from '../configuration/cluster.js';
-import type { QuorumInput } from '../types.js';
-import type { Proposal } from './agreement.js';
-import type { Refill } from './pre-epoch-refill.js';
-import type { Disk, Epoch, Topology } from './topology.js';
-import type { Command } from './transition.js';
+import type { Placement } from '../configuration/cluster.ts';
+import type { QuorumInput } from '../types.ts';
+import type { Proposal } from './agreement.ts';
+import type { Refill } from './pre-epoch-refill.ts';
+import type { Disk, Epoch, Topology } from './topology.ts';
+import type { Command } from './transition.ts';
 
 /** The fields that `topology/` adds to the state. */
 export interface TopologyFields {

@@ -1,4 +1,4 @@
-import type { QuorumState } from '../state.js';
+import type { QuorumState } from '../state.ts';
 
 /** Returns the topology's random origin, which distinguishes stores of the same name, or null if it is not known yet. */
 export function storeIdOf({ id, rings, durableMembership }: QuorumState): string | null {

@@ -15,9 +15,9 @@
  * `docs/decisions/0069-quorum-membership-changes.md` has the reasons and the rejected alternatives.
  */
 import type { NodeId } from '@dsys/transport';
-import type { QuorumMember, RingPlan } from '../configuration/cluster.js';
-import type { ResolvedPrefixConfig } from '../configuration/prefix-config.js';
-import { NEW, REST } from '../rebalancing/ring-transition.js';
+import type { QuorumMember, RingPlan } from '../configuration/cluster.ts';
+import type { ResolvedPrefixConfig } from '../configuration/prefix-config.ts';
+import { NEW, REST } from '../rebalancing/ring-transition.ts';
 
 /** The disk that a node was admitted with. Messages from any other disk of that node are ignored. */
 export interface Disk {

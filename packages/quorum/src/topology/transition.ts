@@ -10,9 +10,9 @@
  * the next ring, so the change finishes and another one follows.
  */
 import type { NodeId } from '@dsys/transport';
-import { type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.js';
-import type { ResolvedPrefixConfig } from '../configuration/prefix-config.js';
-import { KNOWN, NEW, REST } from '../rebalancing/ring-transition.js';
+import { type QuorumMember, type RingPlan, ringHashOf } from '../configuration/cluster.ts';
+import type { ResolvedPrefixConfig } from '../configuration/prefix-config.ts';
+import { KNOWN, NEW, REST } from '../rebalancing/ring-transition.ts';
 import {
   allMembersOf,
   type Disk,
@@ -23,7 +23,7 @@ import {
   isSettled,
   participantsOf,
   type Topology,
-} from './topology.js';
+} from './topology.ts';
 
 /** A command that yields the next epoch. */
 export type Command =

@@ -1,7 +1,7 @@
 /** Measures the anti-entropy traffic between two replicas that differ in a few keys. */
 import { expect, test } from 'vitest';
-import { encodeRecords } from '../../src/codec/records.js';
-import { Harness } from '../harness.js';
+import { encodeRecords } from '../../src/codec/records.ts';
+import { Harness } from '../harness.ts';
 
 const KEYS = 100_000;
 const CHANGED = 100;

@@ -1,6 +1,6 @@
 /** Tombstones are garbage-collected without resurrecting values. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
 const QUICK = { tombstoneGcIntervalMs: 1_000 };

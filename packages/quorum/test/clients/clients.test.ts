@@ -5,7 +5,7 @@ import { ManualClock } from '@dsys/core/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { clientAdapter, openStore } from '../../src/clients/index.js';
+import { clientAdapter, openStore } from '../../src/clients/index.ts';
 import {
   decodeAnswer,
   decodeRequest,
@@ -13,8 +13,8 @@ import {
   encodeNodes,
   encodeRequest,
   MEMBERS_REQUEST,
-} from '../../src/clients/wire-format.js';
-import { QuorumNode } from '../../src/driver/index.js';
+} from '../../src/clients/wire-format.ts';
+import { QuorumNode } from '../../src/driver/index.ts';
 import frozen from '../codec/frozen-v1.json' with { type: 'json' };
 
 const bytes = (text) => new TextEncoder().encode(text);

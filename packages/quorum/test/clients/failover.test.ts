@@ -5,9 +5,9 @@ import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { afterEach, expect, test, vi } from 'vitest';
-import { clientAdapter, openStore } from '../../src/clients/index.js';
-import { encodeAnswer } from '../../src/clients/wire-format.js';
-import { QuorumNode } from '../../src/driver/index.js';
+import { clientAdapter, openStore } from '../../src/clients/index.ts';
+import { encodeAnswer } from '../../src/clients/wire-format.ts';
+import { QuorumNode } from '../../src/driver/index.ts';
 
 const VALUE = Uint8Array.of(1);
 const opened = [];

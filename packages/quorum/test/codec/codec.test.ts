@@ -1,9 +1,9 @@
 import { describeFormat, fromHex, rejectionOf, toHex } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
-import { decodeContext, encodeContext } from '../../src/codec/context.js';
-import { decodeRecord, encodeRecords } from '../../src/codec/records.js';
-import { quorum } from '../../src/index.js';
-import { MESSAGES, MESSAGES_V2, RECORDS, RECORDS_V2 } from '../samples.js';
+import { decodeContext, encodeContext } from '../../src/codec/context.ts';
+import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
+import { quorum } from '../../src/index.ts';
+import { MESSAGES, MESSAGES_V2, RECORDS, RECORDS_V2 } from '../samples.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
 import frozenV2 from './frozen-v2.json' with { type: 'json' };
 

@@ -1,9 +1,9 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { virtualCluster } from '../service/cluster.js';
-import { scenario } from '../service/scenario.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { virtualCluster } from '../service/cluster.ts';
+import { scenario } from '../service/scenario.ts';
 
 const VALUE = Uint8Array.of(1);
 

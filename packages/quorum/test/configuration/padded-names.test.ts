@@ -1,9 +1,9 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { restoreStore } from '../../src/driver/index.js';
-import { virtualCluster } from '../service/cluster.js';
-import { Nodes } from '../topology/nodes.js';
+import { restoreStore } from '../../src/driver/index.ts';
+import { virtualCluster } from '../service/cluster.ts';
+import { Nodes } from '../topology/nodes.ts';
 
 const refused = (option: string) => ({ code: 'bad-option', option, message: expect.stringContaining('whitespace') });
 

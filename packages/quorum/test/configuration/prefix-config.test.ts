@@ -2,9 +2,9 @@
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { ClusterConfigMismatch, quorum } from '../../src/index.js';
-import { Harness, PreEpochHarness } from '../harness.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { ClusterConfigMismatch, quorum } from '../../src/index.ts';
+import { Harness, PreEpochHarness } from '../harness.ts';
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const nodes = FIVE.map((id) => ({ id }));

@@ -2,9 +2,9 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { Harness } from '../harness.js';
-import { MESSAGES } from '../samples.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { Harness } from '../harness.ts';
+import { MESSAGES } from '../samples.ts';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
 const ticket = { incarnation: 1, boot: 1, number: 1 };

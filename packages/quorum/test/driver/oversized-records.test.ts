@@ -3,7 +3,7 @@ import { NodeCluster } from '@dsys/scenario-kit/manual-time';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
+import { QuorumNode } from '../../src/driver/index.ts';
 
 test('a replica logs dropped records once a minute, and stores them once its limit is raised', async () => {
   const cluster = new NodeCluster<QuorumNode>();

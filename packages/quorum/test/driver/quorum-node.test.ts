@@ -1,8 +1,8 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { operatorHandler } from '../../src/operator/index.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { operatorHandler } from '../../src/operator/index.ts';
 
 const NODES = ['n1', 'n2', 'n3'].map((id) => ({ id }));
 const open = [];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Nodes } from '../topology/nodes.js';
+import { Nodes } from '../topology/nodes.ts';
 
 test('a put stores the bytes that its buffer had at the call, on every replica', async () => {
   const nodes = await Nodes.of(['n1', 'n2', 'n3']);

@@ -1,7 +1,7 @@
 /** Regression scenarios for bugs that resurrect deleted values or lose writes after a delete. */
 import { expect, test } from 'vitest';
-import { encodePut, encodeRemove } from '../../src/records/crdt.js';
-import { Harness } from '../harness.js';
+import { encodePut, encodeRemove } from '../../src/records/crdt.ts';
+import { Harness } from '../harness.ts';
 
 const QUICK = { tombstoneGcIntervalMs: 1_000 };
 const read = (harness, id) => harness.read(id, 'x', { r: 3 }).values;

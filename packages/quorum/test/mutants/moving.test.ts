@@ -1,7 +1,7 @@
 /** Regression scenarios for bugs that lose writes or resurrect values during a membership change. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { RELEASES } from '../harness.js';
+import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { RELEASES } from '../harness.ts';
 
 const asNodes = (ids) => ids.map((id) => ({ id }));
 const THREE = ['n1', 'n2', 'n3'];

@@ -1,9 +1,9 @@
 /** Regression scenarios for known bugs of quorum stores. */
 import { MemoryDisk } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { quorum } from '../../src/index.js';
-import { decode, Harness, PreEpochHarness, RELEASES } from '../harness.js';
-import { MESSAGES } from '../samples.js';
+import { quorum } from '../../src/index.ts';
+import { decode, Harness, PreEpochHarness, RELEASES } from '../harness.ts';
+import { MESSAGES } from '../samples.ts';
 
 const FIVE = { nodes: ['a', 'b', 'c', 'd', 'e'].map((id) => ({ id })) };
 const LINEARIZABLE = { prefixes: { '': 'linearizable' } };

@@ -1,9 +1,9 @@
 /** Regression scenarios for the safety rules of the topology. */
 import { expect, test } from 'vitest';
-import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
-import { Harness } from '../harness.js';
-import { keyWhere, membersOf } from '../rules/fixtures.js';
+import { checkCluster, preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { MOVING, NEW } from '../../src/rebalancing/ring-transition.ts';
+import { Harness } from '../harness.ts';
+import { keyWhere, membersOf } from '../rules/fixtures.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 

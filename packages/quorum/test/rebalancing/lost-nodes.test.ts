@@ -1,7 +1,7 @@
 /** An operator declares new replicas lost. Keys that other nodes still hold must survive. */
 import { describe, expect, test } from 'vitest';
-import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { Harness, PreEpochHarness, RELEASES } from '../harness.js';
+import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { Harness, PreEpochHarness, RELEASES } from '../harness.ts';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const OLD = ['n1', 'n2', 'n3'];

@@ -1,7 +1,7 @@
 /** Membership changes under client writes. */
 import { describe, expect, test } from 'vitest';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { Harness, PreEpochHarness, RELEASES } from '../harness.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { Harness, PreEpochHarness, RELEASES } from '../harness.ts';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const stepsOf = (harness) => [...harness.nodes.keys()].map((id) => harness.state(id).rings.step);

@@ -1,7 +1,7 @@
 /** Faults during membership changes in format version 1. */
 import { describe, expect, test } from 'vitest';
-import { PreEpochHarness } from '../harness.js';
-import { FIVE, FOUR, KEYS, membersOf, testMembershipFaults, wipe } from './membership-faults.js';
+import { PreEpochHarness } from '../harness.ts';
+import { FIVE, FOUR, KEYS, membersOf, testMembershipFaults, wipe } from './membership-faults.ts';
 
 testMembershipFaults(PreEpochHarness);
 

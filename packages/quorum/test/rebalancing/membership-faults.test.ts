@@ -3,10 +3,10 @@ import { createClientHandler } from '@dsys/core/clients';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, describe, expect, test } from 'vitest';
-import { clientAdapter, openStore } from '../../src/clients/index.js';
-import { QuorumNode } from '../../src/driver/index.js';
-import { Harness } from '../harness.js';
-import { FOUR, membersOf, testMembershipFaults } from './membership-faults.js';
+import { clientAdapter, openStore } from '../../src/clients/index.ts';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { Harness } from '../harness.ts';
+import { FOUR, membersOf, testMembershipFaults } from './membership-faults.ts';
 
 testMembershipFaults(Harness);
 

@@ -1,8 +1,8 @@
 /** Minimal scenarios for faults during membership changes, which both format versions must pass. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { fallbackNodesOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { Harness } from '../harness.js';
+import { fallbackNodesOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { Harness } from '../harness.ts';
 
 export const membersOf = (...ids) => ids.map((id) => ({ id }));
 export const FOUR = ['n1', 'n2', 'n3', 'n4'];

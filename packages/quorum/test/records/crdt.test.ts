@@ -3,7 +3,7 @@ import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
+import { QuorumNode } from '../../src/driver/index.ts';
 import {
   amountEntry,
   countIn,
@@ -14,10 +14,10 @@ import {
   fieldName,
   fieldsIn,
   withChange,
-} from '../../src/records/crdt.js';
-import { entriesOf } from '../../src/records/record.js';
-import { mergeVersions } from '../../src/records/version-vector.js';
-import { Harness } from '../harness.js';
+} from '../../src/records/crdt.ts';
+import { entriesOf } from '../../src/records/record.ts';
+import { mergeVersions } from '../../src/records/version-vector.ts';
+import { Harness } from '../harness.ts';
 
 const PARTS = ['milk', 'bread', 'eggs'];
 const bytes = (text) => new TextEncoder().encode(text);

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mergeVersions, withWrite } from '../../src/records/version-vector.js';
+import { mergeVersions, withWrite } from '../../src/records/version-vector.ts';
 
 const bytes = (...values) => Uint8Array.from(values);
 

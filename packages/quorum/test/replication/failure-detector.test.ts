@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { FIVE, TWO } from '../topology/fixtures.js';
-import { keysOf, Store } from '../topology/store.js';
+import { FIVE, TWO } from '../topology/fixtures.ts';
+import { keysOf, Store } from '../topology/store.ts';
 
 test('a peer is down once a heartbeat has gone unanswered for one timeout, and up again with its next message', () => {
   const store = new Store();

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { hasQuorum } from '../../src/replication/quorums.js';
-import { shardOf } from '../../src/storage/shards.js';
-import { replacingAt } from '../topology/faults.js';
-import { TWO } from '../topology/fixtures.js';
-import { keysOf, Store } from '../topology/store.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { hasQuorum } from '../../src/replication/quorums.ts';
+import { shardOf } from '../../src/storage/shards.ts';
+import { replacingAt } from '../topology/faults.ts';
+import { TWO } from '../topology/fixtures.ts';
+import { keysOf, Store } from '../topology/store.ts';
 
 /** Returns a store in which n2 is unreachable, and n1 holds this many hints for it. */
 function withHints(count, options = {}) {

@@ -1,11 +1,11 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { shardOf } from '../../src/storage/shards.js';
-import { SCAN_RECORDS } from '../../src/storage/store.js';
-import { REPLACED, replacingAt } from '../topology/faults.js';
-import { FIVE, FOUR, THREE } from '../topology/fixtures.js';
-import { Nodes } from '../topology/nodes.js';
-import { keysOf, Store } from '../topology/store.js';
+import { shardOf } from '../../src/storage/shards.ts';
+import { SCAN_RECORDS } from '../../src/storage/store.ts';
+import { REPLACED, replacingAt } from '../topology/faults.ts';
+import { FIVE, FOUR, THREE } from '../topology/fixtures.ts';
+import { Nodes } from '../topology/nodes.ts';
+import { keysOf, Store } from '../topology/store.ts';
 
 /** Lists all pages. */
 function pagesOf(store, id, options) {

@@ -3,8 +3,8 @@ import { createClientHandler, rpcTransport } from '@dsys/core/clients';
 import { mbits, type NarrowTransport, narrowed } from '@dsys/scenario-kit/narrow-links';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { clientAdapter, openStore } from '../../src/clients/index.js';
-import { scenario, THREE } from '../service/scenario.js';
+import { clientAdapter, openStore } from '../../src/clients/index.ts';
+import { scenario, THREE } from '../service/scenario.ts';
 
 /** The limit also covers the value's header. */
 const MAX_BYTES = (256 << 10) - 8;

@@ -1,8 +1,8 @@
 /** How a coordinator counts responses, retries and gives up. */
 import { describe, expect, test } from 'vitest';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { BOTH, KNOWN } from '../../src/rebalancing/ring-transition.js';
-import { hasQuorum } from '../../src/replication/quorums.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { BOTH, KNOWN } from '../../src/rebalancing/ring-transition.ts';
+import { hasQuorum } from '../../src/replication/quorums.ts';
 import {
   advanceTo,
   durable,
@@ -20,7 +20,7 @@ import {
   store,
   timeoutAt,
   versions,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 /** n1 coordinates a key of which it is not a replica. The test plays the replicas `a`, `b` and `c`. */
 function remote(prefix = 'k') {

@@ -1,10 +1,10 @@
 /** Builders for tests that check one rule on one node, with handwritten messages. */
 import { bytesOf } from '@dsys/scenario-kit';
-import { checkCluster, planOf, ringAfter } from '../../src/configuration/cluster.js';
-import { KNOWN, placeOf, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
-import { diskOf } from '../../src/topology/topology.js';
-import { transition } from '../../src/topology/transition.js';
-import { Harness, PreEpochHarness } from '../harness.js';
+import { checkCluster, planOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { KNOWN, placeOf, REST, STEPS } from '../../src/rebalancing/ring-transition.ts';
+import { diskOf } from '../../src/topology/topology.ts';
+import { transition } from '../../src/topology/transition.ts';
+import { Harness, PreEpochHarness } from '../harness.ts';
 
 /** A cluster of the current release that sends no periodic heartbeats, so that a test sees only the timers of its rule. */
 export class QuietHarness extends Harness {

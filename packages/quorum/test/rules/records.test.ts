@@ -2,7 +2,7 @@
 import { xxh64 } from '@dsys/hash';
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { digestOf } from '../../src/anti-entropy/digest.js';
+import { digestOf } from '../../src/anti-entropy/digest.ts';
 import {
   branchHashes,
   differing,
@@ -11,8 +11,8 @@ import {
   leafHash,
   leafOf,
   updateTree,
-} from '../../src/anti-entropy/merkle-tree.js';
-import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.js';
+} from '../../src/anti-entropy/merkle-tree.ts';
+import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.ts';
 import {
   amountEntry,
   countIn,
@@ -23,7 +23,7 @@ import {
   fieldName,
   fieldsIn,
   withChange,
-} from '../../src/records/crdt.js';
+} from '../../src/records/crdt.ts';
 import {
   compareStamps,
   entriesOf,
@@ -33,10 +33,10 @@ import {
   mergeRecords,
   metadataBytesOf,
   valuesOf,
-} from '../../src/records/record.js';
-import { compareDots, isSeen, mergeVersions, withWrite } from '../../src/records/version-vector.js';
-import { inNewStore } from '../../src/storage/backup.js';
-import { keyWhere, leafCount, membersOf, register, versions } from './fixtures.js';
+} from '../../src/records/record.ts';
+import { compareDots, isSeen, mergeVersions, withWrite } from '../../src/records/version-vector.ts';
+import { inNewStore } from '../../src/storage/backup.ts';
+import { keyWhere, leafCount, membersOf, register, versions } from './fixtures.ts';
 
 const write = (of, by, text, context = []) => withWrite(of, { by, context, value: text && bytesOf(text) });
 

@@ -1,12 +1,12 @@
 /** What a replica accepts, and when it acknowledges. */
 import { bytesOf } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { digestOf } from '../../src/anti-entropy/digest.js';
-import { readDisk } from '../../src/index.js';
-import { encodePut, encodeRemove } from '../../src/records/crdt.js';
-import { valuesOf } from '../../src/records/record.js';
-import { actorIdOf } from '../../src/replication/actor-id.js';
-import { Harness, PreEpochHarness } from '../harness.js';
+import { digestOf } from '../../src/anti-entropy/digest.ts';
+import { readDisk } from '../../src/index.ts';
+import { encodePut, encodeRemove } from '../../src/records/crdt.ts';
+import { valuesOf } from '../../src/records/record.ts';
+import { actorIdOf } from '../../src/replication/actor-id.ts';
+import { Harness, PreEpochHarness } from '../harness.ts';
 import {
   durable,
   exchange,
@@ -22,7 +22,7 @@ import {
   ticket,
   timeoutAt,
   versions,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const update = (key, value, more = {}) => ({
   type: 'update',

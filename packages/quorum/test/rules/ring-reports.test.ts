@@ -1,8 +1,8 @@
 /** How one node reacts to membership requests and to its peers' reports of their rings, in format version 1. */
 import { describe, expect, test } from 'vitest';
-import { planOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/rebalancing/ring-transition.js';
-import { firstRelease, PreEpochHarness } from '../harness.js';
+import { planOf, preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { BOTH, KNOWN, MOVED, MOVING, NEW, REST } from '../../src/rebalancing/ring-transition.ts';
+import { firstRelease, PreEpochHarness } from '../harness.ts';
 import {
   advanceTo,
   durable,
@@ -20,7 +20,7 @@ import {
   ticket,
   timeoutAt,
   versions,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const now = firstRing(new PreEpochHarness());
 const WITH_N4 = ringWith(now, 'n1 n2 n3 n4');

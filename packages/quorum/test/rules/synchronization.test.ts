@@ -1,11 +1,11 @@
 /** Anti-entropy, rebalancing and the refill of a lost disk: which records are sent, and when the work is complete. */
 import { describe, expect, test } from 'vitest';
-import { digestOf } from '../../src/anti-entropy/digest.js';
-import { leafHashes, leafOf } from '../../src/anti-entropy/merkle-tree.js';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/rebalancing/ring-transition.js';
-import { isRefilling } from '../../src/topology/pre-epoch-refill.js';
-import { PreEpochHarness } from '../harness.js';
+import { digestOf } from '../../src/anti-entropy/digest.ts';
+import { leafHashes, leafOf } from '../../src/anti-entropy/merkle-tree.ts';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { BOTH, KNOWN, MOVED, MOVING, NEW } from '../../src/rebalancing/ring-transition.ts';
+import { isRefilling } from '../../src/topology/pre-epoch-refill.ts';
+import { PreEpochHarness } from '../harness.ts';
 import {
   ADVANCE,
   advanceTo,
@@ -31,7 +31,7 @@ import {
   ticket,
   timeoutAt,
   versions,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const digest = (key, record) => ({ key, digest: digestOf(key, record) });
 const hold = (harness, id, key, more = {}) =>

@@ -1,7 +1,7 @@
 /** The conditions under which a node agrees to collect a tombstone, and the coordinator's four phases. */
 import { describe, expect, test } from 'vitest';
-import { digestOf } from '../../src/anti-entropy/digest.js';
-import { KNOWN } from '../../src/rebalancing/ring-transition.js';
+import { digestOf } from '../../src/anti-entropy/digest.ts';
+import { KNOWN } from '../../src/rebalancing/ring-transition.ts';
 import {
   advanceTo,
   durable,
@@ -18,7 +18,7 @@ import {
   ticket,
   timeoutAt,
   versions,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const TOMBSTONE = versions(null, 2);
 

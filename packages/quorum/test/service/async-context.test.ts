@@ -1,7 +1,7 @@
 /** Every callback sees the `AsyncLocalStorage` value of the code that passed it in, whatever runs beside it. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { afterAll, expect, test } from 'vitest';
-import { virtualCluster } from './cluster.js';
+import { virtualCluster } from './cluster.ts';
 
 const tenant = new AsyncLocalStorage<string>();
 afterAll(() => tenant.disable());

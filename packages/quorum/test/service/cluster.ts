@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { onTestFinished } from 'vitest';
-import { type QuorumTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.js';
+import { type QuorumTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
 
 /** `run` advances the time until a promise settles. */
 export function virtualTime() {

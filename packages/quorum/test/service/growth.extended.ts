@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failure, virtualCluster } from './cluster.js';
+import { failure, virtualCluster } from './cluster.ts';
 
 test('a new node that lists itself waits for members.add, also after a restart', async () => {
   const { cluster, member, run, advance, logs, isPendingAfter, states } = await virtualCluster();

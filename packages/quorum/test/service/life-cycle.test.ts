@@ -1,11 +1,11 @@
 /** A store in ordinary operation: missed changes, lost and failing disks, wrong clocks, and restores. */
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { restoreStore } from '../../src/driver/restore.js';
-import type { QuorumStore } from '../../src/service/types.js';
-import { openStoreBackup } from '../../src/storage/backup.js';
-import { failure } from './cluster.js';
-import { scenario, THREE } from './scenario.js';
+import { restoreStore } from '../../src/driver/restore.ts';
+import type { QuorumStore } from '../../src/service/types.ts';
+import { openStoreBackup } from '../../src/storage/backup.ts';
+import { failure } from './cluster.ts';
+import { scenario, THREE } from './scenario.ts';
 
 const prefixes = { 'm/': 'map', 'l/': 'linearizable', 'w/': 'last-write-wins' } as const;
 const warningsOf = (db: QuorumStore) => db.health().warnings.map(({ code }) => code);

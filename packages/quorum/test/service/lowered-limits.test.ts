@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failure, virtualCluster } from './cluster.js';
+import { failure, virtualCluster } from './cluster.ts';
 
 const LOWERED = { nodeOptions: { maxValueBytes: 100 } };
 const [A, B] = ['a'.repeat(5_000), 'b'.repeat(5_000)];

@@ -3,9 +3,9 @@
 import { NotInitialized } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { QuorumNode } from '../../src/driver/quorum-node.js';
-import { failure } from './cluster.js';
-import { scenario } from './scenario.js';
+import { QuorumNode } from '../../src/driver/quorum-node.ts';
+import { failure } from './cluster.ts';
+import { scenario } from './scenario.ts';
 
 /** A multiplexed frame starts with the name of its channel. */
 const channelOf = (frame: Uint8Array) => new TextDecoder().decode(frame.subarray(0, 12));

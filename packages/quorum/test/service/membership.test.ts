@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { failure, virtualCluster } from './cluster.js';
+import { failure, virtualCluster } from './cluster.ts';
 
 describe('start-up', () => {
   test('a restart needs no peer, even if members has changed', async () => {

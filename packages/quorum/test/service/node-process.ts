@@ -1,6 +1,6 @@
 /** A node for `tcp.extended.ts`. It prints its log lines, and runs one call per line of its standard input. */
 import { createInterface } from 'node:readline';
-import { openQuorum } from '../../src/entry-points/service.js';
+import { openQuorum } from '../../src/entry-points/service.ts';
 
 const [id, dir, members] = process.argv.slice(2);
 const print = (line: object) => console.log(JSON.stringify(line));

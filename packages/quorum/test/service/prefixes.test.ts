@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { virtualCluster } from './cluster.js';
+import { virtualCluster } from './cluster.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const initial = { 'cart/': 'set' } as const;

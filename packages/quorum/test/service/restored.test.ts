@@ -1,6 +1,6 @@
 /** Only a node that has always been alone may stop for another restore. Any other may hold a store's only data. */
 import { expect, test } from 'vitest';
-import { isSoleInitialMember } from '../../src/service/restored.js';
+import { isSoleInitialMember } from '../../src/service/restored.ts';
 
 const RESTORED = { epoch: 0, version: 1, nodes: ['n1'], next: null };
 

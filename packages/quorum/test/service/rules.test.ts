@@ -3,14 +3,14 @@ import { NodeClosed, NodeFailed } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
-import { Call } from '../../src/service/call.js';
-import { discover } from '../../src/service/discovery.js';
-import { openRecord, recordOf } from '../../src/service/identity.js';
-import { membersOf } from '../../src/service/membership.js';
-import { settingsOf } from '../../src/service/options.js';
-import { checkPeers } from '../../src/service/peer-checks.js';
-import { awaitedBy } from '../../src/service/readiness.js';
-import { failure, virtualTime } from './cluster.js';
+import { Call } from '../../src/service/call.ts';
+import { discover } from '../../src/service/discovery.ts';
+import { openRecord, recordOf } from '../../src/service/identity.ts';
+import { membersOf } from '../../src/service/membership.ts';
+import { settingsOf } from '../../src/service/options.ts';
+import { checkPeers } from '../../src/service/peer-checks.ts';
+import { awaitedBy } from '../../src/service/readiness.ts';
+import { failure, virtualTime } from './cluster.ts';
 
 const peers = (...ids: string[]) => ids.map((id) => ({ id, address: id }));
 const settingsWith = (options: object = {}) =>

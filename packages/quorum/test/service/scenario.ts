@@ -5,10 +5,10 @@ import * as shared from '@dsys/core/service/internal';
 import { memoryNetwork, type Transport } from '@dsys/transport';
 import { MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
 import { onTestFinished } from 'vitest';
-import { Member } from '../../src/service/member.js';
-import { settingsOf } from '../../src/service/options.js';
-import { storeOf } from '../../src/service/store.js';
-import { virtualTime } from './cluster.js';
+import { Member } from '../../src/service/member.ts';
+import { settingsOf } from '../../src/service/options.ts';
+import { storeOf } from '../../src/service/store.ts';
+import { virtualTime } from './cluster.ts';
 
 export const THREE = ['n1', 'n2', 'n3'];
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openQuorum } from '../../src/entry-points/service.js';
-import { testCluster } from '../../src/entry-points/service-testing.js';
-import { failure, virtualCluster } from './cluster.js';
+import { openQuorum } from '../../src/entry-points/service.ts';
+import { testCluster } from '../../src/entry-points/service-testing.ts';
+import { failure, virtualCluster } from './cluster.ts';
 
 const prefixes = { 'n/': 'counter', 's/': 'set', 'm/': 'map', 'l/': 'linearizable', 'w/': 'last-write-wins' } as const;
 

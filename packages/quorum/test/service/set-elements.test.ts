@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { virtualCluster } from './cluster.js';
+import { virtualCluster } from './cluster.ts';
 
 const address = { city: 'Paris' };
 const nested = (depth: number, leaf: unknown) => Array.from({ length: depth }).reduce((inner) => [inner], leaf);

@@ -7,8 +7,8 @@ import { createInterface } from 'node:readline';
 import { Bundles } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test } from 'vitest';
-import { openQuorum } from '../../src/entry-points/service.js';
-import { failure } from './cluster.js';
+import { openQuorum } from '../../src/entry-points/service.ts';
+import { failure } from './cluster.ts';
 
 const secretOf = (name: string) => `${name}-0123456789abcdefghijklmnopqrstuvwxyz`;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failure, virtualCluster } from './cluster.js';
+import { failure, virtualCluster } from './cluster.ts';
 
 const increment = (n = 0) => n + 1;
 const resolve = (counts: number[]) => Math.max(...counts);

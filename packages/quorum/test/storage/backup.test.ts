@@ -2,11 +2,11 @@ import { backupOf, inChunks } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { afterEach, expect, test } from 'vitest';
-import { QuorumNode, restoreStore } from '../../src/driver/index.js';
-import { InvalidBackup, openStoreBackup } from '../../src/index.js';
-import { mergeRecords, valuesOf } from '../../src/records/record.js';
-import { withWrite } from '../../src/records/version-vector.js';
-import { inNewStore } from '../../src/storage/backup.js';
+import { QuorumNode, restoreStore } from '../../src/driver/index.ts';
+import { InvalidBackup, openStoreBackup } from '../../src/index.ts';
+import { mergeRecords, valuesOf } from '../../src/records/record.ts';
+import { withWrite } from '../../src/records/version-vector.ts';
+import { inNewStore } from '../../src/storage/backup.ts';
 import frozen from '../codec/frozen-v1.json' with { type: 'json' };
 
 const RULES = {

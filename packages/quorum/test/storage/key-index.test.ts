@@ -1,9 +1,9 @@
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { NO_SLOT } from '../../src/storage/hash-table.js';
-import { KeyIndex } from '../../src/storage/key-index.js';
-import { hashOf, SHARDS, shardOf } from '../../src/storage/shards.js';
-import { keysOf } from '../topology/store.js';
+import { NO_SLOT } from '../../src/storage/hash-table.ts';
+import { KeyIndex } from '../../src/storage/key-index.ts';
+import { hashOf, SHARDS, shardOf } from '../../src/storage/shards.ts';
+import { keysOf } from '../topology/store.ts';
 
 /** Returns keys that have the same hash as the empty string. */
 const colliding = (count) => Array.from({ length: count }, (_, i) => '\0'.repeat(i + 1));

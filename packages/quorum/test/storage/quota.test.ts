@@ -1,9 +1,9 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { exceedsQuota } from '../../src/storage/quota.js';
-import { THREE, TWO } from '../topology/fixtures.js';
-import { Nodes } from '../topology/nodes.js';
-import { keysOf, Store } from '../topology/store.js';
+import { exceedsQuota } from '../../src/storage/quota.ts';
+import { THREE, TWO } from '../topology/fixtures.ts';
+import { Nodes } from '../topology/nodes.ts';
+import { keysOf, Store } from '../topology/store.ts';
 
 const PREFIXES = { prefixes: { 'new/': 'newest' } };
 const REFUSED = { outcome: 'unavailable', reason: 'quota-exceeded' };

@@ -1,17 +1,17 @@
 /** The record table and the Merkle tree over its slots, compared with a plain `Map`. */
 import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { digestOf } from '../../src/anti-entropy/digest.js';
-import { branchHashes, cloneTree, digestsIn, emptyTree, leafHash, leafOf } from '../../src/anti-entropy/merkle-tree.js';
-import { MAX_COUNT, MAX_NAMES } from '../../src/codec/limits.js';
-import { encodeRecords } from '../../src/codec/records.js';
-import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.js';
-import { isDeleted } from '../../src/records/record.js';
-import { RecordTable } from '../../src/storage/record-table.js';
-import { shardOf } from '../../src/storage/shards.js';
-import { applyDurable, bytesOf } from '../../src/storage/store.js';
-import { durable, inject, membersOf, register, store, three, versions } from '../rules/fixtures.js';
-import { keysOf } from '../topology/store.js';
+import { digestOf } from '../../src/anti-entropy/digest.ts';
+import { branchHashes, cloneTree, digestsIn, emptyTree, leafHash, leafOf } from '../../src/anti-entropy/merkle-tree.ts';
+import { MAX_COUNT, MAX_NAMES } from '../../src/codec/limits.ts';
+import { encodeRecords } from '../../src/codec/records.ts';
+import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.ts';
+import { isDeleted } from '../../src/records/record.ts';
+import { RecordTable } from '../../src/storage/record-table.ts';
+import { shardOf } from '../../src/storage/shards.ts';
+import { applyDurable, bytesOf } from '../../src/storage/store.ts';
+import { durable, inject, membersOf, register, store, three, versions } from '../rules/fixtures.ts';
+import { keysOf } from '../topology/store.ts';
 
 const placement = checkCluster({ cluster: 'test', nodes: membersOf('n1 n2 n3 n4') });
 const PEERS = ['n2', 'n3', 'n4'];

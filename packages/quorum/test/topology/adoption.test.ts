@@ -1,13 +1,13 @@
 /** What a single node does when it learns an epoch. The epochs are built by hand, and no message is delivered. */
 import { describe, expect, test } from 'vitest';
-import { SHARDS } from '../../src/storage/shards.js';
-import { voteOf } from '../../src/topology/acceptor.js';
-import { advanceCommandOf, candidatesOf, peersOf, unfinishedIn } from '../../src/topology/barrier.js';
-import { hasStableRing, needsPreEpochChange, tooOldMembers } from '../../src/topology/first-epoch.js';
-import { idsOf } from '../../src/topology/topology.js';
-import { versions } from '../rules/fixtures.js';
-import { admit, advances, after, change, FOUR, firstTopology, THREE, TWO } from './fixtures.js';
-import { Store } from './store.js';
+import { SHARDS } from '../../src/storage/shards.ts';
+import { voteOf } from '../../src/topology/acceptor.ts';
+import { advanceCommandOf, candidatesOf, peersOf, unfinishedIn } from '../../src/topology/barrier.ts';
+import { hasStableRing, needsPreEpochChange, tooOldMembers } from '../../src/topology/first-epoch.ts';
+import { idsOf } from '../../src/topology/topology.ts';
+import { versions } from '../rules/fixtures.ts';
+import { admit, advances, after, change, FOUR, firstTopology, THREE, TWO } from './fixtures.ts';
+import { Store } from './store.ts';
 
 const BALLOT = { round: 1, incarnation: 1, boot: 1, id: 'n2' };
 

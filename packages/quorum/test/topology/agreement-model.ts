@@ -14,9 +14,9 @@ import {
   withAccept,
   withPromise,
   withValue,
-} from '../../src/topology/agreement.js';
-import { compareEpochs, diskOf, idsOf, isAdmitted } from '../../src/topology/topology.js';
-import { search } from './search.js';
+} from '../../src/topology/agreement.ts';
+import { compareEpochs, diskOf, idsOf, isAdmitted } from '../../src/topology/topology.ts';
+import { search } from './search.ts';
 
 const REAL_RULES = { isAdmitted, quorumAfter, earlierValueOf, withValue, afterAccept };
 const EMPTY_DISK_ID = 999;

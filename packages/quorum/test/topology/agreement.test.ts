@@ -10,10 +10,10 @@ import {
   withAccept,
   withPromise,
   withValue,
-} from '../../src/topology/agreement.js';
-import { idsOf } from '../../src/topology/topology.js';
-import { admit, advances, after, change, FIVE, FOUR, firstTopology, THREE, TWO } from './fixtures.js';
-import { CHANGED, OTHER_CHANGE, Store } from './store.js';
+} from '../../src/topology/agreement.ts';
+import { idsOf } from '../../src/topology/topology.ts';
+import { admit, advances, after, change, FIVE, FOUR, firstTopology, THREE, TWO } from './fixtures.ts';
+import { CHANGED, OTHER_CHANGE, Store } from './store.ts';
 
 describe('the quorum', () => {
   test.each([

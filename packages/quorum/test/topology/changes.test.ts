@@ -1,9 +1,9 @@
 /** Membership changes on whole nodes: rollback, lost nodes, leaving, and disk faults during a change. */
 import { describe, expect, test } from 'vitest';
-import { idsOf } from '../../src/topology/topology.js';
-import { BEFORE_NEW, REPLACED, replacingAt, testFaultsAt } from './faults.js';
-import { FOUR, membersOf, THREE, TWO } from './fixtures.js';
-import { CHANGED, keysOf, OTHER_CHANGE, Store } from './store.js';
+import { idsOf } from '../../src/topology/topology.ts';
+import { BEFORE_NEW, REPLACED, replacingAt, testFaultsAt } from './faults.ts';
+import { FOUR, membersOf, THREE, TWO } from './fixtures.ts';
+import { CHANGED, keysOf, OTHER_CHANGE, Store } from './store.ts';
 
 /** Keeps the store at the step of n1, by dropping the reports that the barrier waits for. */
 const holdBarrier = (store) => {

@@ -1,9 +1,9 @@
 /** Empty, corrupted, outdated and superseded disks. */
 import { MemoryDisk } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { diskOf } from '../../src/topology/topology.js';
-import { FIVE, FOUR, THREE } from './fixtures.js';
-import { keysOf, Store } from './store.js';
+import { diskOf } from '../../src/topology/topology.ts';
+import { FIVE, FOUR, THREE } from './fixtures.ts';
+import { keysOf, Store } from './store.ts';
 
 const LOCKS = { prefixes: { 'lock/': 'linearizable' } };
 const lossesOn = (store, id) => store.events(id).flatMap(({ type, reason }) => (type === 'forgot' ? [reason] : []));

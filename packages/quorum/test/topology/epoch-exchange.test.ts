@@ -1,8 +1,8 @@
 /** How nodes learn a later epoch, and the reports by which they pass the barrier. */
 import { describe, expect, test } from 'vitest';
-import { quorum } from '../../src/index.js';
-import { FOUR, membersOf, THREE, TWO } from './fixtures.js';
-import { Store } from './store.js';
+import { quorum } from '../../src/index.ts';
+import { FOUR, membersOf, THREE, TWO } from './fixtures.ts';
+import { Store } from './store.ts';
 
 const TICKET = { incarnation: 1, boot: 1, number: 1 };
 const progress = (epoch, fields) => ({

@@ -1,4 +1,4 @@
-import { testFaultsAt } from './faults.js';
+import { testFaultsAt } from './faults.ts';
 
 // `changes.test.ts` covers the step moving.
 testFaultsAt(['known', 'both', 'moved', 'new', 'cleaning']);

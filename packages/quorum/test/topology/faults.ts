@@ -1,7 +1,7 @@
 /** Faults at a chosen step of a membership change. */
 import { describe, expect, test } from 'vitest';
-import { FOUR, THREE } from './fixtures.js';
-import { CHANGED, keysOf, Store } from './store.js';
+import { FOUR, THREE } from './fixtures.ts';
+import { CHANGED, keysOf, Store } from './store.ts';
 
 export const REPLACED = ['n1', 'n2', 'n4'];
 export const BEFORE_NEW = ['known', 'both', 'moving', 'moved'];

@@ -1,11 +1,11 @@
 /** The first epoch of a new or upgraded store. */
 import { describe, expect, test } from 'vitest';
-import { FIRST_CODEC } from '../../src/codec/versioned-codec.js';
-import { mockUpgrade } from '../../src/entry-points/upgrade-testing.js';
-import { quorumOf } from '../../src/protocol.js';
-import { idsOf } from '../../src/topology/topology.js';
-import { FIVE, FOUR, THREE, TWO } from './fixtures.js';
-import { CHANGED, keysOf, Store } from './store.js';
+import { FIRST_CODEC } from '../../src/codec/versioned-codec.ts';
+import { mockUpgrade } from '../../src/entry-points/upgrade-testing.ts';
+import { quorumOf } from '../../src/protocol.ts';
+import { idsOf } from '../../src/topology/topology.ts';
+import { FIVE, FOUR, THREE, TWO } from './fixtures.ts';
+import { CHANGED, keysOf, Store } from './store.ts';
 
 const UPGRADE_REQUIRED = { outcome: 'unavailable', reason: 'upgrade-required' };
 

@@ -1,5 +1,5 @@
 /** Topologies for the tests of the pure functions. */
-import { initialTopology, transition } from '../../src/topology/transition.js';
+import { initialTopology, transition } from '../../src/topology/transition.ts';
 
 export const TWO = ['n1', 'n2'];
 export const THREE = [...TWO, 'n3'];

@@ -1,7 +1,7 @@
 /** For every message of the agreement on the topology, the variants that its receiver must ignore. */
 import { duplicate, testInvalidMessages } from '@dsys/scenario-kit';
-import { FIVE, FOUR, membersOf, THREE } from './fixtures.js';
-import { Store } from './store.js';
+import { FIVE, FOUR, membersOf, THREE } from './fixtures.ts';
+import { Store } from './store.ts';
 
 /** Returns a function that calls `act` on a new cluster. */
 const after =

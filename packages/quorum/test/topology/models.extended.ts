@@ -1,14 +1,14 @@
 /** Model checks with small bounds, and controls that show that each search finds a removed rule. See `models.long.ts`. */
 import { describe, expect, test } from 'vitest';
-import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.js';
-import { MOVED, MOVING } from '../../src/rebalancing/ring-transition.js';
-import { mayRelease } from '../../src/rebalancing/transfer-plan.js';
-import { quorumAfter } from '../../src/topology/agreement.js';
-import { transition } from '../../src/topology/transition.js';
-import { checkAgreement } from './agreement-model.js';
-import { firstTopology, membersOf, THREE, TWO } from './fixtures.js';
-import { keysOf } from './store.js';
-import { checkTransition } from './transition-model.js';
+import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.ts';
+import { MOVED, MOVING } from '../../src/rebalancing/ring-transition.ts';
+import { mayRelease } from '../../src/rebalancing/transfer-plan.ts';
+import { quorumAfter } from '../../src/topology/agreement.ts';
+import { transition } from '../../src/topology/transition.ts';
+import { checkAgreement } from './agreement-model.ts';
+import { firstTopology, membersOf, THREE, TWO } from './fixtures.ts';
+import { keysOf } from './store.ts';
+import { checkTransition } from './transition-model.ts';
 
 describe('transition', () => {
   const targets = [['n2', 'n3', 'n4'], THREE];

@@ -1,8 +1,8 @@
 /** Model checks for three and four nodes, with two operators, one lost node and one emptied disk. */
 import { describe, expect, test } from 'vitest';
-import { checkAgreement } from './agreement-model.js';
-import { admit, after, change, FOUR, firstTopology, THREE, TWO } from './fixtures.js';
-import { checkTransition, distinctKeys, targetsFor } from './transition-model.js';
+import { checkAgreement } from './agreement-model.ts';
+import { admit, after, change, FOUR, firstTopology, THREE, TWO } from './fixtures.ts';
+import { checkTransition, distinctKeys, targetsFor } from './transition-model.ts';
 
 function expectNoViolation(title, results) {
   console.log(`${title}: ${results.reduce((sum, { states }) => sum + states, 0)} states`);

@@ -3,8 +3,8 @@ import { NodeCluster } from '@dsys/scenario-kit/manual-time';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { onTestFinished } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { membersOf } from './fixtures.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { membersOf } from './fixtures.ts';
 
 export class Nodes extends NodeCluster {
   network = memoryNetwork();

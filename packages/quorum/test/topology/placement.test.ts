@@ -1,14 +1,14 @@
 /** The placements, members and transfer targets that follow from an epoch. */
 import { expect, test } from 'vitest';
-import { checkCluster, isSameLayout, withPrefixes } from '../../src/configuration/cluster.js';
-import { ruleOf } from '../../src/configuration/prefix-config.js';
-import { nodesOf } from '../../src/rebalancing/ring-transition.js';
-import { hasWork, targetsOf } from '../../src/rebalancing/transfer-plan.js';
-import { usePlacement } from '../../src/storage/store.js';
-import { ringsOf } from '../../src/topology/adoption.js';
-import { isPolling, peersOf } from '../../src/topology/barrier.js';
-import { isSettled } from '../../src/topology/topology.js';
-import { admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.js';
+import { checkCluster, isSameLayout, withPrefixes } from '../../src/configuration/cluster.ts';
+import { ruleOf } from '../../src/configuration/prefix-config.ts';
+import { nodesOf } from '../../src/rebalancing/ring-transition.ts';
+import { hasWork, targetsOf } from '../../src/rebalancing/transfer-plan.ts';
+import { usePlacement } from '../../src/storage/store.ts';
+import { ringsOf } from '../../src/topology/adoption.ts';
+import { isPolling, peersOf } from '../../src/topology/barrier.ts';
+import { isSettled } from '../../src/topology/topology.ts';
+import { admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.ts';
 
 const initialPlacement = checkCluster({ cluster: 'test', nodes: membersOf(THREE) });
 const FIRST = firstTopology(THREE);

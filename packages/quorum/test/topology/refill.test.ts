@@ -1,10 +1,10 @@
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { QuorumNode } from '../../src/driver/index.js';
-import { isFilled } from '../../src/topology/own-disk.js';
-import { describeRefill } from '../../src/topology/pre-epoch-refill.js';
-import { Harness, PreEpochHarness } from '../harness.js';
+import { QuorumNode } from '../../src/driver/index.ts';
+import { isFilled } from '../../src/topology/own-disk.ts';
+import { describeRefill } from '../../src/topology/pre-epoch-refill.ts';
+import { Harness, PreEpochHarness } from '../harness.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const KEYS = Array.from({ length: 200 }, (_, i) => `key/${i}`);

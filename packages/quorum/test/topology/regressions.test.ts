@@ -1,8 +1,8 @@
 /** Scenarios in which the membership changes of format version 1 lost writes, hung, or misled the operator. */
 import { expect, test } from 'vitest';
-import { SCAN_RECORDS } from '../../src/storage/store.js';
-import { FIVE, FOUR, THREE, TWO } from './fixtures.js';
-import { CHANGED, keysOf, Store } from './store.js';
+import { SCAN_RECORDS } from '../../src/storage/store.ts';
+import { FIVE, FOUR, THREE, TWO } from './fixtures.ts';
+import { CHANGED, keysOf, Store } from './store.ts';
 
 test('a node that has not heard of a pending change reports its cancellation only once it is in effect', () => {
   const store = new Store();

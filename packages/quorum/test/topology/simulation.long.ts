@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CASES, simulate } from './simulation.js';
+import { CASES, simulate } from './simulation.ts';
 
 const seeds = 10_000 * Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -1,6 +1,6 @@
 /** A few seeds of the topology simulation. `simulation.long.ts` runs many, and checks the coverage. */
 import { expect, test } from 'vitest';
-import { simulate } from './simulation.js';
+import { simulate } from './simulation.ts';
 
 const only = process.env['DSYS_SEED'];
 

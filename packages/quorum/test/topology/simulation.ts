@@ -5,12 +5,12 @@
 import { below, chance, pick, seededRandom } from '@dsys/core';
 import { bytesOf, Scenario, textOf } from '@dsys/scenario-kit';
 import { MemoryDisk } from '@dsys/wal';
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { quorum } from '../../src/protocol.js';
-import { NEW, STEPS } from '../../src/rebalancing/ring-transition.js';
-import { isSameRecord, valuesOf } from '../../src/records/record.js';
-import { isFilled } from '../../src/topology/own-disk.js';
-import { compareEpochs, idsOf, isSettled, participantsOf } from '../../src/topology/topology.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { quorum } from '../../src/protocol.ts';
+import { NEW, STEPS } from '../../src/rebalancing/ring-transition.ts';
+import { isSameRecord, valuesOf } from '../../src/records/record.ts';
+import { isFilled } from '../../src/topology/own-disk.ts';
+import { compareEpochs, idsOf, isSettled, participantsOf } from '../../src/topology/topology.ts';
 
 /** The situations that a large number of seeds must cover. */
 export const CASES = [

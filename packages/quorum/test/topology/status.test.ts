@@ -1,8 +1,8 @@
 /** What `status()` and `health()` report about the membership. */
 import { describe, expect, test } from 'vitest';
-import { REPLACED, replacingAt } from './faults.js';
-import { FOUR, membersOf, THREE, TWO } from './fixtures.js';
-import { keysOf, Store } from './store.js';
+import { REPLACED, replacingAt } from './faults.ts';
+import { FOUR, membersOf, THREE, TWO } from './fixtures.ts';
+import { keysOf, Store } from './store.ts';
 
 const reasonOf = (store, id) =>
   store

@@ -1,11 +1,11 @@
 /** The scenario harness, with the faults and the views that the tests of the topology need. */
-import { preferenceListOf } from '../../src/configuration/cluster.js';
-import { healthOf } from '../../src/driver/health.js';
-import { statusOf } from '../../src/driver/status.js';
-import { STEPS } from '../../src/rebalancing/ring-transition.js';
-import { diskOf, idsOf, isSettled } from '../../src/topology/topology.js';
-import { Harness } from '../harness.js';
-import { membersOf, THREE } from './fixtures.js';
+import { preferenceListOf } from '../../src/configuration/cluster.ts';
+import { healthOf } from '../../src/driver/health.ts';
+import { statusOf } from '../../src/driver/status.ts';
+import { STEPS } from '../../src/rebalancing/ring-transition.ts';
+import { diskOf, idsOf, isSettled } from '../../src/topology/topology.ts';
+import { Harness } from '../harness.ts';
+import { membersOf, THREE } from './fixtures.ts';
 
 export const keysOf = (count, prefix = 'key/') => Array.from({ length: count }, (_, i) => `${prefix}${i}`);
 

@@ -1,15 +1,15 @@
 /** The transfers of one epoch: their targets, window, retries and scans. */
 import { expect, test } from 'vitest';
-import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.js';
-import { readDisk } from '../../src/index.js';
-import { transferDeadline } from '../../src/rebalancing/rebalance.js';
-import { nodesOf } from '../../src/rebalancing/ring-transition.js';
-import { mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.js';
-import { SHARDS } from '../../src/storage/shards.js';
-import { usePlacement } from '../../src/storage/store.js';
-import { REPLACED, replacingAt } from './faults.js';
-import { FOUR, THREE, TWO } from './fixtures.js';
-import { keysOf, Store } from './store.js';
+import { preferenceListOf, ringAfter } from '../../src/configuration/cluster.ts';
+import { readDisk } from '../../src/index.ts';
+import { transferDeadline } from '../../src/rebalancing/rebalance.ts';
+import { nodesOf } from '../../src/rebalancing/ring-transition.ts';
+import { mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.ts';
+import { SHARDS } from '../../src/storage/shards.ts';
+import { usePlacement } from '../../src/storage/store.ts';
+import { REPLACED, replacingAt } from './faults.ts';
+import { FOUR, THREE, TWO } from './fixtures.ts';
+import { keysOf, Store } from './store.ts';
 
 /** Returns a store of two in which n2 is leaving, and the offers that n2 sends at the step moving. */
 function offering(keys, value = '') {

@@ -4,14 +4,14 @@
  * an old epoch. The agreement is taken for granted here: see `agreement-model.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { decodeMessage, encodeMessage } from '../../src/codec/messages.js';
-import { checkCluster, placementOf, preferenceListOf } from '../../src/configuration/cluster.js';
-import { joined, NEW, preferenceListsOf } from '../../src/rebalancing/ring-transition.js';
-import { hasWork, mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.js';
-import { awaitedIn, completeRingOf, diskOf, idsOf, isSettled, participantsOf } from '../../src/topology/topology.js';
-import { transition } from '../../src/topology/transition.js';
-import { firstTopology, membersOf } from './fixtures.js';
-import { cached, search } from './search.js';
+import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
+import { checkCluster, placementOf, preferenceListOf } from '../../src/configuration/cluster.ts';
+import { joined, NEW, preferenceListsOf } from '../../src/rebalancing/ring-transition.ts';
+import { hasWork, mayRelease, targetsOf } from '../../src/rebalancing/transfer-plan.ts';
+import { awaitedIn, completeRingOf, diskOf, idsOf, isSettled, participantsOf } from '../../src/topology/topology.ts';
+import { transition } from '../../src/topology/transition.ts';
+import { firstTopology, membersOf } from './fixtures.ts';
+import { cached, search } from './search.ts';
 
 const REAL_RULES = { transition, mayRelease };
 

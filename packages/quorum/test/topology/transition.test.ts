@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { ringHashOf } from '../../src/configuration/cluster.js';
-import { KNOWN, NEW, REST, STEPS } from '../../src/rebalancing/ring-transition.js';
+import { ringHashOf } from '../../src/configuration/cluster.ts';
+import { KNOWN, NEW, REST, STEPS } from '../../src/rebalancing/ring-transition.ts';
 import {
   awaitedIn,
   compareEpochs,
@@ -9,9 +9,9 @@ import {
   isAdmitted,
   isSameMembers,
   isSettled,
-} from '../../src/topology/topology.js';
-import { initialTopology, MAX_ADDED_PREFIXES, transition } from '../../src/topology/transition.js';
-import { ADVANCE, admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.js';
+} from '../../src/topology/topology.ts';
+import { initialTopology, MAX_ADDED_PREFIXES, transition } from '../../src/topology/transition.ts';
+import { ADVANCE, admit, advances, after, change, FOUR, firstTopology, membersOf, THREE, TWO } from './fixtures.ts';
 
 const FIRST = firstTopology(THREE);
 const REPLACED = ['n2', 'n3', 'n4'];

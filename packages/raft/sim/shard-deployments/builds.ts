@@ -1,7 +1,7 @@
 /** The correct and faulty builds of a sharded application. Faulty code sets `isWrong`, which correct code never does. */
-import type { Handlers } from '../../../core/src/replicated/definition.js';
-import { defineSharded, shardedHandlersOf } from '../../../core/src/replicated/shards/definition.js';
-import type { DefinedSharded, KeyValues } from '../../../core/src/replicated/shards/types.js';
+import type { Handlers } from '../../../core/src/replicated/definition.ts';
+import { defineSharded, shardedHandlersOf } from '../../../core/src/replicated/shards/definition.ts';
+import type { DefinedSharded, KeyValues } from '../../../core/src/replicated/shards/types.ts';
 
 interface Flags {
   isTouched: boolean;

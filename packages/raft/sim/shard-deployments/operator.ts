@@ -1,8 +1,8 @@
 /** The operator's script. It is a generator, so that it outlives the crashes of the machine that runs it. */
 import { chance, pick, shuffle } from '@dsys/core';
-import { FORMAT_LEVEL } from '../../../core/src/replicated/format-level.js';
-import type { Build } from './builds.js';
-import { CASES, PROBES, type Running, SHARDS, type Site, shardOfMember } from './site.js';
+import { FORMAT_LEVEL } from '../../../core/src/replicated/format-level.ts';
+import type { Build } from './builds.ts';
+import { CASES, PROBES, type Running, SHARDS, type Site, shardOfMember } from './site.ts';
 
 export type Instruction =
   | { readonly type: 'wait'; readonly what: string }

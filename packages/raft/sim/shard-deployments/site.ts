@@ -2,12 +2,12 @@
 import { chance, pick } from '@dsys/core';
 import { Repairs } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceRun } from '@dsys/sim';
-import type { ServiceHealth } from '../../../core/src/driver/telemetry/health.js';
-import type { Registry } from '../../../core/src/replicated/registry.js';
-import type { ShardState } from '../../../core/src/replicated/shards/state.js';
-import { readValues } from '../../../core/src/replicated/shards/store.js';
-import { decodeValue } from '../../../core/src/values/values.js';
-import type { Build } from './builds.js';
+import type { ServiceHealth } from '../../../core/src/driver/telemetry/health.ts';
+import type { Registry } from '../../../core/src/replicated/registry.ts';
+import type { ShardState } from '../../../core/src/replicated/shards/state.ts';
+import { readValues } from '../../../core/src/replicated/shards/store.ts';
+import { decodeValue } from '../../../core/src/values/values.ts';
+import type { Build } from './builds.ts';
 
 /** The machines of each shard. Those that a run does not use as members are callers. */
 export const SHARDS: readonly (readonly string[])[] = [

@@ -1,8 +1,8 @@
 /** Encoding of a configuration, as used in configuration entries and snapshot records. */
 import { ByteReader, ByteWriter, readU8, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { type Configuration, configurationFault, type Member } from '../membership/configuration.js';
-import { MAX_ADDRESS_BYTES, MAX_ID_BYTES, MAX_MEMBERS, VERSION } from './limits.js';
+import { type Configuration, configurationFault, type Member } from '../membership/configuration.ts';
+import { MAX_ADDRESS_BYTES, MAX_ID_BYTES, MAX_MEMBERS, VERSION } from './limits.ts';
 
 export const ID: f.Plain<string> = f.checked(f.string(MAX_ID_BYTES), (id) => id !== '', 'a node ID');
 

@@ -21,10 +21,10 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import type { EntryKind, LogEntry } from '../replication/entry.js';
-import { decodeConfiguration } from './configuration.js';
-import { MAX_ENTRIES, MAX_ENTRY_BYTES } from './limits.js';
-import { decodeVersion } from './version.js';
+import type { EntryKind, LogEntry } from '../replication/entry.ts';
+import { decodeConfiguration } from './configuration.ts';
+import { MAX_ENTRIES, MAX_ENTRY_BYTES } from './limits.ts';
+import { decodeVersion } from './version.ts';
 
 /** The encoded kind is the position in this list plus 1. */
 const KINDS: readonly EntryKind[] = ['command', 'noop', 'configuration', 'version'];

@@ -4,8 +4,8 @@
  * so it is built once and compared byte by byte.
  */
 import { ByteReader, ByteWriter, readString, readU8, readVarint, writeString, writeU8, writeVarint } from '@dsys/codec';
-import { checkGroup, type RaftGroup } from '../options.js';
-import { MAX_CLUSTER_BYTES, VERSION } from './limits.js';
+import { checkGroup, type RaftGroup } from '../options.ts';
+import { MAX_CLUSTER_BYTES, VERSION } from './limits.ts';
 
 const heads = /* @__PURE__ */ new WeakMap<RaftGroup, Uint8Array>();
 

@@ -22,12 +22,12 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import type { AppendEntries, AppendEntriesResult, InstallSnapshot, RaftMessage } from '../message.js';
-import type { RaftGroup } from '../options.js';
-import { readEntries, writeEntries } from './entries.js';
-import { openFrame, writeFrameHead } from './frame-head.js';
-import { MAX_ENTRY_BYTES } from './limits.js';
-import { SNAPSHOT_POINT } from './snapshot-point.js';
+import type { AppendEntries, AppendEntriesResult, InstallSnapshot, RaftMessage } from '../message.ts';
+import type { RaftGroup } from '../options.ts';
+import { readEntries, writeEntries } from './entries.ts';
+import { openFrame, writeFrameHead } from './frame-head.ts';
+import { MAX_ENTRY_BYTES } from './limits.ts';
+import { SNAPSHOT_POINT } from './snapshot-point.ts';
 
 type Head = Pick<RaftMessage, 'term' | 'incarnation'>;
 

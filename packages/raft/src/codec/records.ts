@@ -7,11 +7,11 @@
 import { assert, type ByteReader, type ByteWriter, readVarint, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import type { RaftRecord } from '../storage/record.js';
-import { ID } from './configuration.js';
-import { readEntries, writeEntries } from './entries.js';
-import { MAX_ENTRIES, VERSION } from './limits.js';
-import { SNAPSHOT_POINT } from './snapshot-point.js';
+import type { RaftRecord } from '../storage/record.ts';
+import { ID } from './configuration.ts';
+import { readEntries, writeEntries } from './entries.ts';
+import { MAX_ENTRIES, VERSION } from './limits.ts';
+import { SNAPSHOT_POINT } from './snapshot-point.ts';
 
 /** A record of entries ends with the entry that reaches this size. */
 const RECORD_BYTES = 256 * 1024;

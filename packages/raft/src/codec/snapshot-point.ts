@@ -1,10 +1,10 @@
 /** Encoding of snapshot metadata, as used in snapshot records and InstallSnapshot messages. */
 import * as f from '@dsys/codec/schema';
 import { snapshotNameField } from '@dsys/core/format';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import { CONFIGURATION } from './configuration.js';
-import { MAX_NAME_BYTES } from './limits.js';
-import { VERSIONS } from './version.js';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import { CONFIGURATION } from './configuration.ts';
+import { MAX_NAME_BYTES } from './limits.ts';
+import { VERSIONS } from './version.ts';
 
 export const SNAPSHOT_POINT: f.Plain<SnapshotPoint> = f.struct<SnapshotPoint>({
   name: snapshotNameField(MAX_NAME_BYTES),

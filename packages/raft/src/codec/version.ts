@@ -3,7 +3,7 @@
  */
 import { ByteReader } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import type { Version } from '../upgrades/version.js';
+import type { Version } from '../upgrades/version.ts';
 
 export const VERSIONS: f.Plain<Version> = f.struct<Version>({
   spoken: f.checked(f.u8, (spoken) => spoken > 0, '1..255'),

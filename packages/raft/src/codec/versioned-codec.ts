@@ -1,10 +1,10 @@
 import type { Codec } from '@dsys/core/format';
-import type { RaftMessage } from '../message.js';
-import type { RaftGroup } from '../options.js';
-import type { RaftRecord } from '../storage/record.js';
-import { VERSION } from './limits.js';
-import { decodeMessage, encodeMessage } from './messages.js';
-import { decodeRecord, encodeRecords } from './records.js';
+import type { RaftMessage } from '../message.ts';
+import type { RaftGroup } from '../options.ts';
+import type { RaftRecord } from '../storage/record.ts';
+import { VERSION } from './limits.ts';
+import { decodeMessage, encodeMessage } from './messages.ts';
+import { decodeRecord, encodeRecords } from './records.ts';
 
 export type VersionedCodec = Codec<RaftGroup, RaftMessage, RaftRecord>;
 

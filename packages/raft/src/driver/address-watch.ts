@@ -1,8 +1,8 @@
 import type { Driver, Log } from '@dsys/core/driver';
-import type { RaftCore } from '../core.js';
-import { checkAddresses } from '../membership/addresses.js';
-import type { Configuration } from '../membership/configuration.js';
-import type { RaftTypes } from '../types.js';
+import type { RaftCore } from '../core.ts';
+import { checkAddresses } from '../membership/addresses.ts';
+import type { Configuration } from '../membership/configuration.ts';
+import type { RaftTypes } from '../types.ts';
 
 /**
  * Logs a warning if some members cannot reach others at their addresses. Checks at startup and on each membership

@@ -1,11 +1,11 @@
 /** Online backup: a file with everything that was committed before the request. */
 import { backUpLog, type CallOptions, type Clock, maskConfiguration, type ReadResult } from '@dsys/core/driver';
 import type { SnapshotStore } from '@dsys/wal';
-import type { Configuration } from '../membership/configuration.js';
-import { encodeBackupHead } from '../snapshots/backup.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import type { RaftState } from '../state.js';
-import type { RaftNode } from './raft-node.js';
+import type { Configuration } from '../membership/configuration.ts';
+import { encodeBackupHead } from '../snapshots/backup.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import type { RaftState } from '../state.ts';
+import type { RaftNode } from './raft-node.ts';
 
 /** The result of {@link RaftNode.backup}: a readable backup, or the reason why there is none. */
 export type BackupResult =

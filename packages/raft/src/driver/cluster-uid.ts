@@ -1,6 +1,6 @@
 import { below, seededRandom, split } from '@dsys/core';
-import { MAX_CLUSTER_UID } from '../membership/cluster-uid.js';
-import type { RestartOptions } from './options.js';
+import { MAX_CLUSTER_UID } from '../membership/cluster-uid.ts';
+import type { RestartOptions } from './options.ts';
 
 /**
  * Returns the UID that this node assigns to its cluster if it becomes the first leader. With an injected clock, the UID

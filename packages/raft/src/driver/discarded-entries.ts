@@ -3,9 +3,9 @@
  * copies of their disks, they may be acknowledged writes, and this line is the only trace of the loss.
  */
 import type { Driver } from '@dsys/core/driver';
-import type { RaftCore } from '../core.js';
-import { lastSaved } from '../storage/durability.js';
-import type { RaftTypes } from '../types.js';
+import type { RaftCore } from '../core.ts';
+import { lastSaved } from '../storage/durability.ts';
+import type { RaftTypes } from '../types.ts';
 
 export function logDiscardedEntries(driver: Driver<RaftTypes>): void {
   const { state } = driver.core as RaftCore;

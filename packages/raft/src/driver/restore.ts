@@ -2,9 +2,9 @@
 import { BrandedError, outOfRange, wrongType } from '@dsys/codec';
 import { appendAll } from '@dsys/core/snapshots';
 import type { Storage } from '@dsys/wal';
-import { encodeRecords } from '../codec/records.js';
-import type { RecoveryResult } from '../storage/disaster-recovery.js';
-import type { RaftRecord } from '../storage/record.js';
+import { encodeRecords } from '../codec/records.ts';
+import type { RecoveryResult } from '../storage/disaster-recovery.ts';
+import type { RaftRecord } from '../storage/record.ts';
 
 /** Thrown when the copied snapshot does not match the size or checksum in its record. */
 export class WrongSnapshot extends BrandedError {

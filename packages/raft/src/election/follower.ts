@@ -2,10 +2,10 @@
 import { assert } from '@dsys/codec';
 import { below, electionTimeoutOf, expireDiskBackoff, lastContactAt } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { updatePeers } from '../membership/membership.js';
-import { secondLeader } from '../safety-violations.js';
-import { emitRole } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
+import { updatePeers } from '../membership/membership.ts';
+import { secondLeader } from '../safety-violations.ts';
+import { emitRole } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
 
 /** Proposals that were pending when this node lost leadership return `unknown` after this many election timeouts. */
 const ORPHAN_TIMEOUTS = 2;

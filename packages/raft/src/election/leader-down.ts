@@ -9,9 +9,9 @@
  * a restarted node never leads the same term again. The leases of earlier terms ended before that leader was elected.
  */
 import { campaignDelayMs } from '@dsys/core';
-import type { Outputs, RaftState } from '../state.js';
-import type { RaftInput } from '../types.js';
-import { requestPreVotes } from './election.js';
+import type { Outputs, RaftState } from '../state.ts';
+import type { RaftInput } from '../types.ts';
+import { requestPreVotes } from './election.ts';
 
 /** Returns the current term if this node leads it without lease reads, and otherwise null. */
 export const leaseFreeTermOf = (s: Readonly<RaftState>): number | null =>

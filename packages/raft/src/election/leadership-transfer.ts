@@ -8,13 +8,13 @@
  */
 import { electionTimeoutOf, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { isVoterHere } from '../membership/membership.js';
-import { refused } from '../membership/membership-plan.js';
-import { memberOf } from '../membership/quorum.js';
-import { send } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
-import type { RaftAnswer } from '../types.js';
-import { becomeFollower } from './follower.js';
+import { isVoterHere } from '../membership/membership.ts';
+import { refused } from '../membership/membership-plan.ts';
+import { memberOf } from '../membership/quorum.ts';
+import { send } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import type { RaftAnswer } from '../types.ts';
+import { becomeFollower } from './follower.ts';
 
 /** Handles a transfer request. An invalid request gets a `refused` response. */
 export function transfer(s: RaftState, ref: Ref, to: NodeId, now: number, out: Outputs): void {

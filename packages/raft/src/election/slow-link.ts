@@ -1,8 +1,8 @@
 /** The slow-link hint: a peer whose frame is in transit is alive. Core's `slow-links.ts` argues that this is safe. */
 import { extendContact, type SlowLinkHint } from '@dsys/core';
-import { acknowledge } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
-import { resetElectionTimer } from './follower.js';
+import { acknowledge } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import { resetElectionTimer } from './follower.ts';
 
 export function onSlowLink(s: RaftState, hint: SlowLinkHint, now: number, out: Outputs): void {
   const { heartbeatMs } = s.settings;

@@ -6,8 +6,8 @@
  * **Lease reads stay linearizable.** The hint does not change `heardAt`, so a restarted node still neither votes nor
  * campaigns for the minimum election timeout.
  */
-import type { Outputs, RaftState } from '../state.js';
-import { requestPreVotes } from './election.js';
+import type { Outputs, RaftState } from '../state.ts';
+import { requestPreVotes } from './election.ts';
 
 /**
  * Voters campaign in the order of their IDs, one slot apart. If two pre-votes still overlap, the higher ID withdraws. A slot

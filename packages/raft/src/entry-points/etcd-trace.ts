@@ -13,6 +13,6 @@
  *
  * @module
  */
-export type { EtcdEvent, EtcdMessage } from '../etcd-trace/events.js';
-export { type EtcdStep, type EtcdView, etcdView } from '../etcd-trace/steps.js';
-export { EtcdTrace } from '../etcd-trace/trace.js';
+export type { EtcdEvent, EtcdMessage } from '../etcd-trace/events.ts';
+export { type EtcdStep, type EtcdView, etcdView } from '../etcd-trace/steps.ts';
+export { EtcdTrace } from '../etcd-trace/trace.ts';

@@ -19,8 +19,8 @@ import {
   type TestClusterOptions,
 } from '@dsys/core/service';
 import { type DefinedSharded, runAnyRehearsal, type ShardedRehearsalOptions } from '@dsys/core/shards';
-import { RaftNode } from '../driver/raft-node.js';
-import type { TuningOptions } from '../options.js';
+import { RaftNode } from '../driver/raft-node.ts';
+import type { TuningOptions } from '../options.ts';
 
 /**
  * Starts a cluster in this process, with three members by default. It resolves when all of them are ready.

@@ -9,11 +9,11 @@ import {
   type ShardedTestOptions,
   startShardedTestCluster,
 } from '@dsys/core/shards';
-import { RaftNode } from '../driver/raft-node.js';
-import type { TuningOptions } from '../options.js';
+import { RaftNode } from '../driver/raft-node.ts';
+import type { TuningOptions } from '../options.ts';
 
 export { defineSharded, type ShardedTestCluster, type TransactionStep } from '@dsys/core/shards';
-export { rehearseUpgrade } from './service-testing.js';
+export { rehearseUpgrade } from './service-testing.ts';
 
 /**
  * Starts a sharded service in this process, with two shards of three members by default. It resolves when all shards

@@ -1,6 +1,6 @@
 /** The events and messages of etcd-io/raft's traces, as its `tla/Traceetcdraft.tla` and `state_trace.go` define them. */
 import type { NodeId } from '@dsys/transport';
-import type { RaftMessage } from '../message.js';
+import type { RaftMessage } from '../message.ts';
 
 /** One trace event, with etcd's field and role names. Node IDs are unchanged, and `"0"` means no node. */
 export interface EtcdEvent {

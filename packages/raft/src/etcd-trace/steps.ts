@@ -1,10 +1,10 @@
 /** The input of a trace: each step of a core, with its state before and after. */
 import type { Input, Output } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Configuration } from '../membership/configuration.js';
-import type { RaftState } from '../state.js';
-import type { RaftTypes } from '../types.js';
-import type { EtcdEvent } from './events.js';
+import type { Configuration } from '../membership/configuration.ts';
+import type { RaftState } from '../state.ts';
+import type { RaftTypes } from '../types.ts';
+import type { EtcdEvent } from './events.ts';
 
 /**
  * The part of a core's state that the trace needs. Capture it before and after each step, because the state is mutated

@@ -16,12 +16,12 @@
  */
 import type { Output } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Member } from '../membership/configuration.js';
-import type { RaftMessage } from '../message.js';
-import type { RaftTypes } from '../types.js';
-import { ModelAcknowledgements } from './acknowledgements.js';
-import { bare, type EtcdEvent, type EtcdMessage, messageOf, RPC } from './events.js';
-import type { EtcdStep, EtcdView } from './steps.js';
+import type { Member } from '../membership/configuration.ts';
+import type { RaftMessage } from '../message.ts';
+import type { RaftTypes } from '../types.ts';
+import { ModelAcknowledgements } from './acknowledgements.ts';
+import { bare, type EtcdEvent, type EtcdMessage, messageOf, RPC } from './events.ts';
+import type { EtcdStep, EtcdView } from './steps.ts';
 
 /**
  * Converts the steps of all nodes to trace events. Pass the steps in the order in which they happened.

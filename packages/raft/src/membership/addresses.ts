@@ -7,7 +7,7 @@
  *     10.0.0.1:7001    reaches the same machine from everywhere
  */
 import { maskAddress, maskArgument, wrongType } from '@dsys/codec';
-import type { Member } from './configuration.js';
+import type { Member } from './configuration.ts';
 
 const HOST = /^(?:[a-z][a-z\d+.-]*:\/\/)?(?:[^@/]*@)?(\[[^\]]*\]|[^:/]*)/i;
 

@@ -11,9 +11,9 @@
  * has no UIDs, can also read. `docs/decisions/0050-raft-cluster-uid.md` has the safety argument.
  */
 import type { NodeId } from '@dsys/transport';
-import type { AppendEntries, InstallSnapshot, TimeoutNow } from '../message.js';
-import type { LogEntry } from '../replication/entry.js';
-import type { Outputs, RaftState } from '../state.js';
+import type { AppendEntries, InstallSnapshot, TimeoutNow } from '../message.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import type { Outputs, RaftState } from '../state.ts';
 
 /** The highest UID. UIDs start at 1, and 0 means none. */
 export const MAX_CLUSTER_UID: number = 2 ** 20 - 1;

@@ -9,12 +9,12 @@
  * that returns with a new disk is first removed under its old incarnation, so that one ID never means two members.
  */
 import { wrongType } from '@dsys/codec';
-import { membersOf } from '../options.js';
-import type { Identity } from '../storage/record.js';
-import type { Refused } from '../types.js';
-import type { Configuration, Member } from './configuration.js';
-import { configurationFault } from './configuration.js';
-import { memberOf } from './quorum.js';
+import { membersOf } from '../options.ts';
+import type { Identity } from '../storage/record.ts';
+import type { Refused } from '../types.ts';
+import type { Configuration, Member } from './configuration.ts';
+import { configurationFault } from './configuration.ts';
+import { memberOf } from './quorum.ts';
 
 /** The desired membership. */
 export interface Target {

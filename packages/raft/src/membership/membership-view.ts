@@ -1,7 +1,7 @@
 /** Raft's part of the peer exchange, which reconnects a node that has missed a membership change. */
 import type { LogPosition, MembershipView } from '@dsys/core';
-import type { RaftState } from '../state.js';
-import { allMembers } from './quorum.js';
+import type { RaftState } from '../state.ts';
+import { allMembers } from './quorum.ts';
 
 export const membershipViewOf = (s: RaftState): MembershipView => ({
   leader: () => s.leader,

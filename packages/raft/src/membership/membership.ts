@@ -4,12 +4,12 @@
  */
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { decodeConfiguration } from '../codec/configuration.js';
-import type { LogEntry } from '../replication/entry.js';
-import type { Outputs, RaftState } from '../state.js';
-import { versionAppended } from '../upgrades/version.js';
-import type { Configuration, Member } from './configuration.js';
-import { allMembers, isVoter, memberOf } from './quorum.js';
+import { decodeConfiguration } from '../codec/configuration.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import { versionAppended } from '../upgrades/version.ts';
+import type { Configuration, Member } from './configuration.ts';
+import { allMembers, isVoter, memberOf } from './quorum.ts';
 
 /** The configuration of a node that has not received one yet. It has no quorum. */
 export const EMPTY_CONFIGURATION: Configuration = { voters: [], outgoing: null, learners: [] };

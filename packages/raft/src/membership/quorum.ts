@@ -7,7 +7,7 @@
  * `hasQuorum` and `quorumIndex` take a callback for each node's value, so callers need not build a table.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Configuration, Member } from './configuration.js';
+import type { Configuration, Member } from './configuration.ts';
 
 /** Returns the size of a majority of `voterCount` voters. */
 export const majority = (voterCount: number): number => Math.floor(voterCount / 2) + 1;

@@ -7,5 +7,5 @@
  * @module
  */
 export type { AdminOptions, IncomingRequest, OutgoingReply } from '@dsys/core/operator';
-export { operatorHandler, operatorListener } from './routes.js';
-export type { OperatorStatus } from './status.js';
+export { operatorHandler, operatorListener } from './routes.ts';
+export type { OperatorStatus } from './status.ts';

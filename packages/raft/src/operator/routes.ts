@@ -10,10 +10,10 @@ import {
   type OutgoingReply,
   type Routes,
 } from '@dsys/core/operator';
-import { checkTargetNames } from '../driver/options.js';
-import type { RaftNode } from '../driver/raft-node.js';
-import type { Target } from '../membership/membership-plan.js';
-import { operatorStatus } from './status.js';
+import { checkTargetNames } from '../driver/options.ts';
+import type { RaftNode } from '../driver/raft-node.ts';
+import type { Target } from '../membership/membership-plan.ts';
+import { operatorStatus } from './status.ts';
 
 /**
  * Returns a request listener that serves the admin API. Pass it to `http.createServer` or `https.createServer`.

@@ -1,8 +1,8 @@
 import { statusEnvelope } from '@dsys/core/operator';
 import type { ServiceStatus } from '@dsys/core/service';
-import type { RaftHealth, RaftStatus } from '../driver/health.js';
-import type { RaftNode } from '../driver/raft-node.js';
-import type { Version } from '../upgrades/version.js';
+import type { RaftHealth, RaftStatus } from '../driver/health.ts';
+import type { RaftNode } from '../driver/raft-node.ts';
+import type { Version } from '../upgrades/version.ts';
 
 /** The JSON response to `GET status`. Later releases may add fields. */
 export interface OperatorStatus extends Omit<RaftStatus, 'storage' | 'counts' | 'outstanding' | 'lag' | 'version'> {

@@ -5,20 +5,20 @@
 
 import { assert } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { decodeVersion } from '../codec/version.js';
-import { onLeaderContact } from '../election/follower.js';
-import { foreignUidIndex, isFirstUnproven, isOtherFirst, relearnUid } from '../membership/cluster-uid.js';
-import { appendEntry } from '../membership/membership.js';
-import type { AppendEntries } from '../message.js';
-import { checkLeaderCommand, checkLeaderEntry, leaderLacksEntry } from '../safety-violations.js';
-import { acknowledge, matchIndexHere, send, sendRecoveringResult } from '../send.js';
-import { discardObsoleteSnapshot } from '../snapshots/install-snapshot.js';
-import type { Outputs, RaftState } from '../state.js';
-import { truncateLog } from '../storage/durability.js';
-import { isTooNew } from '../upgrades/version.js';
-import { learnCommit } from './commit.js';
-import { reportSizeLimit } from './entry-size-limit.js';
-import { noteLogGap } from './log-gap.js';
+import { decodeVersion } from '../codec/version.ts';
+import { onLeaderContact } from '../election/follower.ts';
+import { foreignUidIndex, isFirstUnproven, isOtherFirst, relearnUid } from '../membership/cluster-uid.ts';
+import { appendEntry } from '../membership/membership.ts';
+import type { AppendEntries } from '../message.ts';
+import { checkLeaderCommand, checkLeaderEntry, leaderLacksEntry } from '../safety-violations.ts';
+import { acknowledge, matchIndexHere, send, sendRecoveringResult } from '../send.ts';
+import { discardObsoleteSnapshot } from '../snapshots/install-snapshot.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import { truncateLog } from '../storage/durability.ts';
+import { isTooNew } from '../upgrades/version.ts';
+import { learnCommit } from './commit.ts';
+import { reportSizeLimit } from './entry-size-limit.ts';
+import { noteLogGap } from './log-gap.ts';
 
 /** Handles AppendEntries, including heartbeats, on a follower. `receive` has rejected earlier terms (rule 1). */
 export function onAppendEntries(s: RaftState, from: NodeId, message: AppendEntries, now: number, out: Outputs): void {

@@ -11,10 +11,10 @@
  *
  * `docs/decisions/0052-raft-capacity.md` has the reasons.
  */
-import type { AppendEntriesResult } from '../message.js';
-import { send } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
-import type { Progress } from './progress.js';
+import type { AppendEntriesResult } from '../message.ts';
+import { send } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import type { Progress } from './progress.ts';
 
 /** An index that no log reaches. */
 const NEVER_SENT = 2 ** 52;

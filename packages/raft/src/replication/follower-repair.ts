@@ -5,12 +5,12 @@
  * request.
  */
 import type { NodeId } from '@dsys/transport';
-import { appendNoop } from '../election/leader.js';
-import type { InDoubt } from '../message.js';
-import { send } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
-import { markRecovering, type Progress, recordResponse } from './progress.js';
-import { onAppendResult, replicate } from './replication.js';
+import { appendNoop } from '../election/leader.ts';
+import type { InDoubt } from '../message.ts';
+import { send } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import { markRecovering, type Progress, recordResponse } from './progress.ts';
+import { onAppendResult, replicate } from './replication.ts';
 
 /** Handles the AppendEntries response of a recovering member, and sends it the repair point. */
 export function onRecoveringResult(

@@ -3,7 +3,7 @@
  * acknowledged again, because a rejection may only be late. So it keeps probing at the same index, beyond the end of the
  * follower's log. The follower only reports this: it may also have forgotten votes, which no leader can repair.
  */
-import type { RaftState } from '../state.js';
+import type { RaftState } from '../state.ts';
 
 /** A leader that receives a rejection backs up within one round trip. This many election timeouts are far longer. */
 const GAP_TIMEOUTS = 10;

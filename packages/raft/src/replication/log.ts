@@ -8,7 +8,7 @@
  * and the uncommitted bytes are computed this way, so there is no counter that could leak.
  */
 import { assert } from '@dsys/codec';
-import type { LogEntry } from './entry.js';
+import type { LogEntry } from './entry.ts';
 
 /** Overhead charged per entry, so that size limits also bound the number of empty commands. */
 export const ENTRY_OVERHEAD_BYTES = 32;

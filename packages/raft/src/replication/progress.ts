@@ -6,8 +6,8 @@
  *     replicate  pipelined messages                            ──gap: becomeProbe──►            probe
  *     snapshot   the next entry has been compacted             ──installed: becomeProbe──►      probe
  */
-import type { Leaving } from '../membership/state.js';
-import type { Sending } from '../snapshots/state.js';
+import type { Leaving } from '../membership/state.ts';
+import type { Sending } from '../snapshots/state.ts';
 
 /** @internal The leader's replication state for one peer. */
 export interface Progress {

@@ -9,10 +9,10 @@
 import { BrandedError } from '@dsys/codec';
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
-import { encodeRecords } from '../codec/records.js';
-import { readDisk } from '../storage/disk.js';
-import type { Identity } from '../storage/record.js';
-import type { SnapshotPoint } from './snapshot-point.js';
+import { encodeRecords } from '../codec/records.ts';
+import { readDisk } from '../storage/disk.ts';
+import type { Identity } from '../storage/record.ts';
+import type { SnapshotPoint } from './snapshot-point.ts';
 
 /** A backup whose header has been read. Returned by {@link openBackup}. */
 export interface Backup {

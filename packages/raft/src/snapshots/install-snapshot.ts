@@ -7,18 +7,18 @@ import { assert } from '@dsys/codec';
 import { abortReceiving, chunkWritten, compactLog, receiveChunk } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotInfo } from '@dsys/wal';
-import { onLeaderContact } from '../election/follower.js';
-import { settleUid, uidInName } from '../membership/cluster-uid.js';
-import { configurationsCovered } from '../membership/membership.js';
-import type { InstallSnapshot } from '../message.js';
-import { answerUnknown } from '../replication/commit.js';
-import { checkLeaderEntry } from '../safety-violations.js';
-import { send } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
-import { lowerDurableIndex } from '../storage/durability.js';
-import { isTooNew, versionsCovered } from '../upgrades/version.js';
-import { newSnapshotName } from './compaction.js';
-import type { SnapshotPoint } from './snapshot-point.js';
+import { onLeaderContact } from '../election/follower.ts';
+import { settleUid, uidInName } from '../membership/cluster-uid.ts';
+import { configurationsCovered } from '../membership/membership.ts';
+import type { InstallSnapshot } from '../message.ts';
+import { answerUnknown } from '../replication/commit.ts';
+import { checkLeaderEntry } from '../safety-violations.ts';
+import { send } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import { lowerDurableIndex } from '../storage/durability.ts';
+import { isTooNew, versionsCovered } from '../upgrades/version.ts';
+import { newSnapshotName } from './compaction.ts';
+import type { SnapshotPoint } from './snapshot-point.ts';
 
 /** Stores a chunk from the current leader (Figure 13, rules 2 to 4). `receive` has rejected earlier terms (rule 1). */
 export function onInstallSnapshot(

@@ -1,5 +1,5 @@
-import type { Configuration } from '../membership/configuration.js';
-import type { Version } from '../upgrades/version.js';
+import type { Configuration } from '../membership/configuration.ts';
+import type { Version } from '../upgrades/version.ts';
 
 /** The metadata of a snapshot. Its data stays in the storage. */
 export interface SnapshotPoint {

@@ -5,10 +5,10 @@
  *     readSnapshot ─► snapshotRead ─► InstallSnapshot ─► … ─► InstallSnapshotResult { offset } ─► readSnapshot …
  */
 import * as chunks from '@dsys/core/snapshots';
-import type { InstallSnapshotResult } from '../message.js';
-import { withinSizeLimits } from '../replication/entry-size-limit.js';
-import { becomeSnapshot, endSnapshot, type Progress } from '../replication/progress.js';
-import type { Outputs, RaftState } from '../state.js';
+import type { InstallSnapshotResult } from '../message.ts';
+import { withinSizeLimits } from '../replication/entry-size-limit.ts';
+import { becomeSnapshot, endSnapshot, type Progress } from '../replication/progress.ts';
+import type { Outputs, RaftState } from '../state.ts';
 
 /** Starts sending the latest snapshot. */
 export function startSending(s: RaftState, progress: Progress, now: number, out: Outputs): void {

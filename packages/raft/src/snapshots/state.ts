@@ -1,7 +1,7 @@
 /** The state of log compaction and snapshot transfer (Raft §7). */
 
 import type { Receiving as ReceivingOf, Sending as SendingOf, SnapshotState } from '@dsys/core/snapshots';
-import type { SnapshotPoint } from './snapshot-point.js';
+import type { SnapshotPoint } from './snapshot-point.ts';
 
 /** The fields of a node's state for snapshots. */
 export interface SnapshotFields {

@@ -11,9 +11,9 @@
  * entries precede that entry. `docs/decisions/0030-raft-corruption-recovery.md` has the full argument.
  */
 import type { NodeId } from '@dsys/transport';
-import type { DoubtResult } from '../message.js';
-import { isForThisBoot } from '../send.js';
-import type { Outputs, RaftState } from '../state.js';
+import type { DoubtResult } from '../message.ts';
+import { isForThisBoot } from '../send.ts';
+import type { Outputs, RaftState } from '../state.ts';
 
 /** @internal The state of a node that is recovering from log corruption. */
 export interface CorruptionRecovery {

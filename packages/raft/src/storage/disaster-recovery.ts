@@ -10,16 +10,16 @@
 import { BrandedError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { encodeConfiguration } from '../codec/configuration.js';
-import { decodeVersion } from '../codec/version.js';
-import type { Configuration, Member } from '../membership/configuration.js';
-import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup, withDefaults } from '../options.js';
-import type { LogEntry } from '../replication/entry.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import { INITIAL_VERSION, isSameVersion, type Version } from '../upgrades/version.js';
-import { newestConfiguration } from './disk.js';
-import type { Identity, RaftRecord } from './record.js';
-import { ImpossibleLog, type ReplayedState, replay } from './replay.js';
+import { encodeConfiguration } from '../codec/configuration.ts';
+import { decodeVersion } from '../codec/version.ts';
+import type { Configuration, Member } from '../membership/configuration.ts';
+import { checkGroup, GROUP_OPTION_NAMES, type RaftGroup, withDefaults } from '../options.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import { INITIAL_VERSION, isSameVersion, type Version } from '../upgrades/version.ts';
+import { newestConfiguration } from './disk.ts';
+import type { Identity, RaftRecord } from './record.ts';
+import { ImpossibleLog, type ReplayedState, replay } from './replay.ts';
 
 /** Options of {@link recoverFromSurvivor}. */
 export interface SurvivorOptions {

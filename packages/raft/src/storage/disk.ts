@@ -2,11 +2,11 @@
 import { resolveOptions } from '@dsys/codec';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { decodeConfiguration } from '../codec/configuration.js';
-import type { Configuration } from '../membership/configuration.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import type { Identity } from './record.js';
-import { type ReplayedState, replay } from './replay.js';
+import { decodeConfiguration } from '../codec/configuration.ts';
+import type { Configuration } from '../membership/configuration.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import type { Identity } from './record.ts';
+import { type ReplayedState, replay } from './replay.ts';
 
 /**
  * The state that a node would recover from its storage. The commit index is not stored; a node learns it from the

@@ -14,13 +14,13 @@ import { assert } from '@dsys/codec';
 import { hungDiskMsOf, recordFlush } from '@dsys/core';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { Position } from '@dsys/wal';
-import { uidAt, uidInName } from '../membership/cluster-uid.js';
-import { configurationsTruncated } from '../membership/membership.js';
-import { dropFirst, type Outputs, type RaftState } from '../state.js';
-import { versionsTruncated } from '../upgrades/version.js';
-import type { RaftRecord } from './record.js';
-import type { Mark } from './replay.js';
-import type { InFlight, Saved } from './state.js';
+import { uidAt, uidInName } from '../membership/cluster-uid.ts';
+import { configurationsTruncated } from '../membership/membership.ts';
+import { dropFirst, type Outputs, type RaftState } from '../state.ts';
+import { versionsTruncated } from '../upgrades/version.ts';
+import type { RaftRecord } from './record.ts';
+import type { Mark } from './replay.ts';
+import type { InFlight, Saved } from './state.ts';
 
 /** Returns the state that the disk will have once all in-flight writes are durable. */
 export const lastSaved = (s: RaftState): Saved =>

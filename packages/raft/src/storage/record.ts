@@ -11,8 +11,8 @@
  */
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { LogEntry } from '../replication/entry.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
+import type { LogEntry } from '../replication/entry.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
 
 export type { Identity };
 

@@ -14,24 +14,24 @@ import {
   WrongDisk as WrongDiskOfAny,
 } from '@dsys/core';
 import type { StoredRecord } from '@dsys/wal';
-import { encodeConfiguration } from '../codec/configuration.js';
-import { RaftCore } from '../core.js';
-import { resetElectionTimer } from '../election/follower.js';
-import { stateWith } from '../election/leader-state.js';
-import { uidAt, uidInName } from '../membership/cluster-uid.js';
-import type { Configuration } from '../membership/configuration.js';
-import { appendEntry, applyMetadata, EMPTY_CONFIGURATION, updatePeers } from '../membership/membership.js';
-import { hasQuorum } from '../membership/quorum.js';
-import type { RaftGroup, RaftOptions, Settings } from '../options.js';
-import { withDefaults } from '../options.js';
-import type { LogEntry } from '../replication/entry.js';
-import { type RaftLog, sizeOf } from '../replication/log.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import type { Outputs, RaftState } from '../state.js';
-import type { RaftTypes } from '../types.js';
-import { applyWriteVersion, INITIAL_VERSION } from '../upgrades/version.js';
-import { lastSaved, PERSIST_BYTES, persistChanges } from './durability.js';
-import { ImpossibleLog, logOf, type RecordDecoder, type ReplayedState, replaying, THIS_RELEASE } from './replay.js';
+import { encodeConfiguration } from '../codec/configuration.ts';
+import { RaftCore } from '../core.ts';
+import { resetElectionTimer } from '../election/follower.ts';
+import { stateWith } from '../election/leader-state.ts';
+import { uidAt, uidInName } from '../membership/cluster-uid.ts';
+import type { Configuration } from '../membership/configuration.ts';
+import { appendEntry, applyMetadata, EMPTY_CONFIGURATION, updatePeers } from '../membership/membership.ts';
+import { hasQuorum } from '../membership/quorum.ts';
+import type { RaftGroup, RaftOptions, Settings } from '../options.ts';
+import { withDefaults } from '../options.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import { type RaftLog, sizeOf } from '../replication/log.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import type { RaftTypes } from '../types.ts';
+import { applyWriteVersion, INITIAL_VERSION } from '../upgrades/version.ts';
+import { lastSaved, PERSIST_BYTES, persistChanges } from './durability.ts';
+import { ImpossibleLog, logOf, type RecordDecoder, type ReplayedState, replaying, THIS_RELEASE } from './replay.ts';
 
 /**
  * Thrown when the storage belongs to another node, cluster or incarnation.

@@ -9,13 +9,13 @@ import { runToCompletion } from '@dsys/core';
 import { type LogFormat, readLog } from '@dsys/core/format';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
-import { VERSION } from '../codec/limits.js';
-import { decodeRecord } from '../codec/records.js';
-import { decodeVersion } from '../codec/version.js';
-import type { LogEntry } from '../replication/entry.js';
-import { EMPTY_BASE, RaftLog } from '../replication/log.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import type { Identity, RaftRecord } from './record.js';
+import { VERSION } from '../codec/limits.ts';
+import { decodeRecord } from '../codec/records.ts';
+import { decodeVersion } from '../codec/version.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import { EMPTY_BASE, RaftLog } from '../replication/log.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import type { Identity, RaftRecord } from './record.ts';
 
 /**
  * A compaction point: the entries up to `index` are in the records up to `position`, and later entries are in later

@@ -2,8 +2,8 @@
 
 import type { NodeId } from '@dsys/transport';
 import type { Position } from '@dsys/wal';
-import type { CorruptionRecovery } from './corruption-recovery.js';
-import type { Mark } from './replay.js';
+import type { CorruptionRecovery } from './corruption-recovery.ts';
+import type { Mark } from './replay.ts';
 
 /** The fields of a node's state for its disk. */
 export interface StorageFields {

@@ -1,5 +1,5 @@
 /** The state of format version negotiation, which allows rolling upgrades. */
-import type { VersionAt } from './version.js';
+import type { VersionAt } from './version.ts';
 
 /** The fields of a node's state for format versions. */
 export interface VersionFields {

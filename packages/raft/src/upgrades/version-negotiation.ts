@@ -5,13 +5,13 @@
  * configuration, and removed members that have not been notified. All of them must have responded recently, because a
  * node that is down could return with an older release.
  */
-import { encodeVersion } from '../codec/version.js';
-import { appendOwn } from '../election/leader.js';
-import type { AppendEntriesResult } from '../message.js';
-import type { Progress } from '../replication/progress.js';
-import { replicate } from '../replication/replication.js';
-import type { Outputs, RaftState } from '../state.js';
-import type { Version } from './version.js';
+import { encodeVersion } from '../codec/version.ts';
+import { appendOwn } from '../election/leader.ts';
+import type { AppendEntriesResult } from '../message.ts';
+import type { Progress } from '../replication/progress.ts';
+import { replicate } from '../replication/replication.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import type { Version } from './version.ts';
 
 /** Appends the next version entry if one is due. Called every round. */
 export function settleVersion(s: RaftState, now: number, out: Outputs): void {

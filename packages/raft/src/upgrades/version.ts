@@ -14,14 +14,14 @@
  * The leader's side is in `version-negotiation.ts`, and the rationale is in `docs/decisions/0041-raft-versions.md`.
  */
 import type { Input } from '@dsys/core';
-import { decodeVersion } from '../codec/version.js';
-import { uidFromTime, uidInName } from '../membership/cluster-uid.js';
-import type { RaftMessage } from '../message.js';
-import type { LogEntry } from '../replication/entry.js';
-import type { Progress } from '../replication/progress.js';
-import type { SnapshotPoint } from '../snapshots/snapshot-point.js';
-import type { Outputs, RaftState } from '../state.js';
-import type { RaftTypes } from '../types.js';
+import { decodeVersion } from '../codec/version.ts';
+import { uidFromTime, uidInName } from '../membership/cluster-uid.ts';
+import type { RaftMessage } from '../message.ts';
+import type { LogEntry } from '../replication/entry.ts';
+import type { Progress } from '../replication/progress.ts';
+import type { SnapshotPoint } from '../snapshots/snapshot-point.ts';
+import type { Outputs, RaftState } from '../state.ts';
+import type { RaftTypes } from '../types.ts';
 
 /** The wire and storage format version of a cluster. */
 export interface Version {

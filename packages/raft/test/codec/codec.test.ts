@@ -14,8 +14,8 @@ import {
 import { describeFormat, toHex } from '@dsys/scenario-kit/formats';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { configurations, logs, messages, records } from '../arbitraries.js';
-import { entry, GROUP, JOINT, MESSAGES, RECORDS, THREE } from '../samples.js';
+import { configurations, logs, messages, records } from '../arbitraries.ts';
+import { entry, GROUP, JOINT, MESSAGES, RECORDS, THREE } from '../samples.ts';
 import frozen from './frozen-v1.json' with { type: 'json' };
 
 const encodeRecord = (record: RaftRecord): Uint8Array => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fuzz } from './fuzz.js';
+import { fuzz } from './fuzz.ts';
 
 test('20,000 inputs each throw DecodeError or are canonical encodings', () => {
   const { count, taken } = fuzz(20_000, 1);

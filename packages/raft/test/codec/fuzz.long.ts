@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fuzz } from './fuzz.js';
+import { fuzz } from './fuzz.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -9,7 +9,7 @@ import {
   encodeMessage,
   encodeRecords,
 } from '@dsys/raft';
-import { GROUP, JOINT, MESSAGES, RECORDS, THREE } from '../samples.js';
+import { GROUP, JOINT, MESSAGES, RECORDS, THREE } from '../samples.ts';
 
 const DECODERS: readonly {
   readonly name: string;

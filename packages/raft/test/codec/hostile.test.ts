@@ -13,8 +13,8 @@ import {
   type RaftMessage,
 } from '@dsys/raft';
 import { describe, expect, test } from 'vitest';
-import { frameHead } from '../../src/codec/frame-head.js';
-import { entry, GROUP, JOINT, MESSAGES, member, RECORDS, SNAPSHOT, THREE } from '../samples.js';
+import { frameHead } from '../../src/codec/frame-head.ts';
+import { entry, GROUP, JOINT, MESSAGES, member, RECORDS, SNAPSHOT, THREE } from '../samples.ts';
 
 const APPEND = MESSAGES['appendEntries'] as AppendEntries;
 

@@ -5,7 +5,7 @@ import { type Backup, openBackup, recoverFromSurvivor, WrongBackup, withSessions
 import { RaftNode, restoreCluster } from '@dsys/raft/driver';
 import { MemoryDisk, openMemory, WalError } from '@dsys/wal';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Cluster } from '../running.js';
+import { Cluster } from '../running.ts';
 
 let cluster: Cluster;
 beforeEach(async () => {

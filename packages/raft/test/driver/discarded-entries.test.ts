@@ -1,6 +1,6 @@
 /** A node logs the entries that it discards. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Cluster, IDS } from '../running.js';
+import { Cluster, IDS } from '../running.ts';
 
 const COMMAND = new TextEncoder().encode('a');
 

@@ -1,6 +1,6 @@
 /** The leader-down hint, as a service passes it between nodes. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Cluster, IDS } from '../running.js';
+import { Cluster, IDS } from '../running.ts';
 
 test('followers that get the hint elect a leader before their election timeout', async () => {
   const cluster = new Cluster();

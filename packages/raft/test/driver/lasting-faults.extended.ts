@@ -2,8 +2,8 @@ import { lastingFaultsSystem, logNodes } from '@dsys/scenario-kit/lasting';
 import { expectProgress } from '@dsys/scenario-kit/seeds';
 import { simulateService } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { systems } from '../../sim/lasting.systems.js';
-import { RaftNode } from '../../src/driver/index.js';
+import { systems } from '../../sim/lasting.systems.ts';
+import { RaftNode } from '../../src/driver/index.ts';
 
 test('R51: RaftNode keeps working while faults last', { timeout: 600_000 }, async () => {
   await expectProgress(systems['raft-lasting']!, 100);

@@ -3,7 +3,7 @@ import { freePort } from '@dsys/machine-kit/ports';
 import { openTcp } from '@dsys/transport/tcp';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { RaftNode } from '../../src/driver/index.js';
+import { RaftNode } from '../../src/driver/index.ts';
 
 const OLD = ['n1', 'n2', 'n3'];
 const stateMachine = { apply: () => new Uint8Array(), snapshot: () => new Uint8Array(), restore: () => undefined };

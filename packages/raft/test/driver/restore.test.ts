@@ -4,7 +4,7 @@ import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cluster } from '../running.js';
+import { Cluster } from '../running.ts';
 
 const MEMBER = { id: 'n1', incarnation: 1, address: 'n1' };
 const FAILURE = new Error('the disk has failed');

@@ -1,6 +1,6 @@
 import { bytesOf } from '@dsys/machine-kit/diary';
 import { expect, onTestFinished, test } from 'vitest';
-import { Cluster } from '../running.js';
+import { Cluster } from '../running.ts';
 
 test('a member that starts late applies the bytes that a reused buffer had at each proposal', async () => {
   const cluster = new Cluster();

@@ -14,7 +14,7 @@ import { ManualTime } from '@dsys/scenario-kit/manual-time';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { GROUP, THREE } from '../samples.js';
+import { GROUP, THREE } from '../samples.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 

@@ -6,7 +6,7 @@
 import { lastingFaultsSystem, logNodes } from '@dsys/scenario-kit/lasting';
 import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { RaftNode } from '../../src/driver/index.js';
+import { RaftNode } from '../../src/driver/index.ts';
 
 const STOP_AT_MS = 60_000;
 

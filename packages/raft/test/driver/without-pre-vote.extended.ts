@@ -5,9 +5,9 @@
 import { drawnOptionsSystem, logNodes } from '@dsys/scenario-kit/lasting';
 import { STALLED, simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { RAFT_NODE } from '../../sim/option-tables.js';
-import { systems } from '../../sim/options.systems.js';
-import { RaftNode } from '../../src/driver/index.js';
+import { RAFT_NODE } from '../../sim/option-tables.ts';
+import { systems } from '../../sim/options.systems.ts';
+import { RaftNode } from '../../src/driver/index.ts';
 
 /** These disks are slower than those that `raft-options` draws. */
 const PLAN = {

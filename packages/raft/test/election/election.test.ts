@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RaftMessage } from '../../src/index.js';
-import { Harness, sentBy } from '../harness.js';
+import type { RaftMessage } from '../../src/index.ts';
+import { Harness, sentBy } from '../harness.ts';
 
 const preVote = (term: number, lastIndex = 9, lastTerm = 9): RaftMessage => ({
   type: 'preVote',

@@ -1,8 +1,8 @@
 /** The leader-down hint. n1 leads, and the election timeout is 100 ms. */
 import { expect, test } from 'vitest';
-import { leaseFreeTermOf } from '../../src/election/leader-down.js';
-import type { RaftOptions } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import { leaseFreeTermOf } from '../../src/election/leader-down.ts';
+import type { RaftOptions } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 const FOLLOWERS = ['n2', 'n3'];
 

@@ -1,8 +1,8 @@
 /** Leadership transfer, rule by rule (thesis §3.10). */
 import { describe, expect, test } from 'vitest';
-import type { TimeoutNow } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { inject, requestVote } from '../message-builders.js';
+import type { TimeoutNow } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { inject, requestVote } from '../message-builders.ts';
 
 const timeoutNow = (term: number, round: number): TimeoutNow => ({ type: 'timeoutNow', term, incarnation: 1, round });
 

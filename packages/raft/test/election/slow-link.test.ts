@@ -1,6 +1,6 @@
 /** The slow-link hint. n1 leads with lease reads, and the election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 function cluster() {
   const timeouts = { electionTimeoutMs: { min: 300, max: 300 }, heartbeatMs: 50 };

@@ -1,7 +1,7 @@
 /** The start-up hint. The election timeout is 100 ms. */
 import { expect, test } from 'vitest';
-import type { RaftOptions } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import type { RaftOptions } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 function cluster(options: Partial<RaftOptions> = {}) {
   const harness = new Harness(3, options);

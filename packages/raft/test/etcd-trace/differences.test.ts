@@ -1,7 +1,7 @@
 /** Where the core and etcd's model differ, the trace must show what the model does, without hiding a bug. */
 import { etcdView } from '@dsys/raft/etcd-trace';
 import { beforeEach, expect, test } from 'vitest';
-import { TracedCluster } from './traced-cluster.js';
+import { TracedCluster } from './traced-cluster.ts';
 
 const TO_N2 = { from: 'n1', to: 'n2' };
 const FROM_N2 = { from: 'n2', to: 'n1' };

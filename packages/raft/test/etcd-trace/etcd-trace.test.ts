@@ -4,7 +4,7 @@ import { type RaftCore, type RaftTypes, raft } from '@dsys/raft';
 import { type EtcdEvent, EtcdTrace, type EtcdView, etcdView } from '@dsys/raft/etcd-trace';
 import { Scenario } from '@dsys/scenario-kit';
 import { expect, test } from 'vitest';
-import { GROUP, THREE } from '../samples.js';
+import { GROUP, THREE } from '../samples.ts';
 
 /** A run in which n1 is elected, some entries are committed, and then n2 is elected in its place. */
 function run(): EtcdEvent[] {

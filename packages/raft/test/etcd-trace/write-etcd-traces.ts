@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Random } from '@dsys/codec/testing';
 import type { RaftOptions } from '@dsys/raft';
 import type { EtcdEvent } from '@dsys/raft/etcd-trace';
-import { TracedCluster } from './traced-cluster.js';
+import { TracedCluster } from './traced-cluster.ts';
 
 const EVENTS_PER_RUN = 400;
 

@@ -1,6 +1,6 @@
 /** Like `small.extended.ts`, with more state spaces of a few seconds each. */
 import { describe, test } from 'vitest';
-import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exploring-all.js';
+import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exploring-all.ts';
 
 describe('exploration of the real core', () => {
   test.each([

@@ -1,8 +1,8 @@
 /** Exhaustive model checking of larger state spaces. Prints the number of states and the duration. */
 import { describe, expect, test } from 'vitest';
-import { forgetful, hasty } from '../../sim/variants.js';
-import { exploreSpace, type Space, withDeadLetters } from './exploring.js';
-import { bringToFigure8 } from './exploring-figure8.js';
+import { forgetful, hasty } from '../../sim/variants.ts';
+import { exploreSpace, type Space, withDeadLetters } from './exploring.ts';
+import { bringToFigure8 } from './exploring-figure8.ts';
 
 type Bounds = Omit<Space, 'maxStates'>;
 

@@ -1,7 +1,7 @@
 /** Assertions about whole state spaces: no violations, and sound symmetry reduction and frame pruning. */
 import { expect } from 'vitest';
-import { symmetricFingerprint } from '../../sim/symmetry.js';
-import { exploreSpace, type Space, textsOf, withDeadLetters } from './exploring.js';
+import { symmetricFingerprint } from '../../sim/symmetry.ts';
+import { exploreSpace, type Space, textsOf, withDeadLetters } from './exploring.ts';
 
 export const TWO: Space = { nodes: 2, terms: 1, entries: 1, crashes: 1, maxStates: 20_000 };
 export const THREE: Space = { nodes: 3, terms: 1, entries: 1, fused: true, maxStates: 20_000 };

@@ -7,7 +7,7 @@
  *     n3   1            has neither entry
  */
 import { named } from '@dsys/sim';
-import type { RaftWorld } from './exploring.js';
+import type { RaftWorld } from './exploring.ts';
 
 /** Drives a freshly bootstrapped cluster to that state with instant flushes, then drops all in-flight messages. */
 export function bringToFigure8(world: RaftWorld): void {

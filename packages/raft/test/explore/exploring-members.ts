@@ -8,14 +8,14 @@
  */
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import { named, type SimAction, World } from '@dsys/sim';
-import { membersSystem } from '../../sim/cluster.js';
-import { dropDeadLetters } from '../../sim/dead-letters.js';
-import { oneLeaderATerm } from '../../sim/elections.js';
-import { logsAgree } from '../../sim/logs.js';
-import { type MembersOp, memberOf, oneChangeAtATime } from '../../sim/members.js';
-import { stateOf } from '../../sim/variants.js';
-import type { RaftState, RaftTypes } from '../../src/index.js';
-import { BOUNDED } from './exploring.js';
+import { membersSystem } from '../../sim/cluster.ts';
+import { dropDeadLetters } from '../../sim/dead-letters.ts';
+import { oneLeaderATerm } from '../../sim/elections.ts';
+import { logsAgree } from '../../sim/logs.ts';
+import { type MembersOp, memberOf, oneChangeAtATime } from '../../sim/members.ts';
+import { stateOf } from '../../sim/variants.ts';
+import type { RaftState, RaftTypes } from '../../src/index.ts';
+import { BOUNDED } from './exploring.ts';
 
 export type MembersWorld = World<RaftTypes, MembersOp>;
 

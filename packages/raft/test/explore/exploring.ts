@@ -16,14 +16,14 @@
 import { type Exploration, explore, type TransitionSystem, worldSystem } from '@dsys/check';
 import type { Protocol } from '@dsys/core';
 import { type Monitor, named, type SimAction, World } from '@dsys/sim';
-import { raftSystem } from '../../sim/cluster.js';
-import { dropDeadLetters } from '../../sim/dead-letters.js';
-import { oneLeaderATerm } from '../../sim/elections.js';
-import { logsAgree } from '../../sim/logs.js';
-import { symmetricFingerprint } from '../../sim/symmetry.js';
-import { stateOf } from '../../sim/variants.js';
-import type { Op } from '../../sim/workload.js';
-import type { RaftOptions, RaftState, RaftTypes } from '../../src/index.js';
+import { raftSystem } from '../../sim/cluster.ts';
+import { dropDeadLetters } from '../../sim/dead-letters.ts';
+import { oneLeaderATerm } from '../../sim/elections.ts';
+import { logsAgree } from '../../sim/logs.ts';
+import { symmetricFingerprint } from '../../sim/symmetry.ts';
+import { stateOf } from '../../sim/variants.ts';
+import type { Op } from '../../sim/workload.ts';
+import type { RaftOptions, RaftState, RaftTypes } from '../../src/index.ts';
 
 /** The bounds of a state space. */
 export interface Space {

@@ -3,7 +3,7 @@
  * `members.long.ts` goes deeper.
  */
 import { expect, test } from 'vitest';
-import { exploreMembers } from './exploring-members.js';
+import { exploreMembers } from './exploring-members.ts';
 
 test('R13: no term has two leaders after a crash leaves the joint configuration on only some nodes', () => {
   const { violation, states, sometimes } = exploreMembers({

@@ -1,6 +1,6 @@
 /** Larger state spaces of a joint configuration change with a crash. The output reports incomplete searches. */
 import { expect, test } from 'vitest';
-import { exploreMembers, type MembersSpace } from './exploring-members.js';
+import { exploreMembers, type MembersSpace } from './exploring-members.ts';
 
 const SCALE = Number(process.env['DSYS_SCALE'] ?? 1);
 const MOST = 30_000 * SCALE;

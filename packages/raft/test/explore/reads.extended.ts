@@ -3,10 +3,10 @@ import { canonicalUnder, explore, worldSystem } from '@dsys/check';
 import { intercept } from '@dsys/core/testing';
 import { readSpace } from '@dsys/scenario-kit/systems';
 import { describe, expect, test } from 'vitest';
-import { raftSystem } from '../../sim/cluster.js';
-import { RAFT, stateOf } from '../../sim/variants.js';
-import type { RaftCore, RaftTypes } from '../../src/index.js';
-import { BOUNDED } from './exploring.js';
+import { raftSystem } from '../../sim/cluster.ts';
+import { RAFT, stateOf } from '../../sim/variants.ts';
+import type { RaftCore, RaftTypes } from '../../src/index.ts';
+import { BOUNDED } from './exploring.ts';
 
 function exploreReads(reader: 'n1' | 'n2', readOverlapMs: number | null, protocol = RAFT) {
   const space = readSpace({

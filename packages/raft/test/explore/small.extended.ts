@@ -1,9 +1,9 @@
 /** Model-checks the smallest clusters exhaustively, and finds shortest counterexamples for injected bugs. */
 import { describe, expect, test } from 'vitest';
-import { careless, forgetful, hasty, lax } from '../../sim/variants.js';
-import { exploreSpace } from './exploring.js';
-import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exploring-all.js';
-import { bringToFigure8 } from './exploring-figure8.js';
+import { careless, forgetful, hasty, lax } from '../../sim/variants.ts';
+import { exploreSpace } from './exploring.ts';
+import { expectNothingIn, expectTheSameWithDeadLetters, THREE, TWO } from './exploring-all.ts';
+import { bringToFigure8 } from './exploring-figure8.ts';
 
 describe('exploration of the real core', () => {
   test('finds no violation with two nodes, one term, one command and one crash, under symmetry reduction', () =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { advertisedAddress, checkAddresses, isLocalAddress } from '../../src/index.js';
+import { advertisedAddress, checkAddresses, isLocalAddress } from '../../src/index.ts';
 
 describe('an address', () => {
   test.each([

@@ -2,9 +2,9 @@
  * Two clusters with the same name (G2): how the UID distinguishes them, and how a node behaves before it knows the UID.
  */
 import { describe, expect, test } from 'vitest';
-import type { RaftOptions } from '../../src/index.js';
-import { roundBefore, uidInRound } from '../../src/membership/cluster-uid.js';
-import { Harness, members } from '../harness.js';
+import type { RaftOptions } from '../../src/index.ts';
+import { roundBefore, uidInRound } from '../../src/membership/cluster-uid.ts';
+import { Harness, members } from '../harness.ts';
 
 /** Nodes that are bootstrapped individually, each with its own member list and UID. */
 class Apart extends Harness {

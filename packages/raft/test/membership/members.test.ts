@@ -1,8 +1,8 @@
 /** Membership changes, rule by rule (Raft §6; thesis chapter 4). */
 import { snapshotInfo } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import { Harness, members } from '../harness.js';
-import { append, inject, matched, preVote, requestVote, vote, wholeSnapshot } from '../message-builders.js';
+import { Harness, members } from '../harness.ts';
+import { append, inject, matched, preVote, requestVote, vote, wholeSnapshot } from '../message-builders.ts';
 
 const ids = (list: readonly { readonly id: string }[] | null): string => (list ?? []).map(({ id }) => id).join(' ');
 /** Formats the current configuration as `voters / outgoing / learners`. */

@@ -1,9 +1,9 @@
 /** Raft's part of the peer exchange. `tests/cluster/test/missed-members.test.ts` tests whole nodes. */
 import { NO_FAULTS, named, Simulation } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { membersSystem } from '../../sim/cluster.js';
-import { stateOf } from '../../sim/variants.js';
-import { membershipViewOf } from '../../src/membership/membership-view.js';
+import { membersSystem } from '../../sim/cluster.ts';
+import { stateOf } from '../../sim/variants.ts';
+import { membershipViewOf } from '../../src/membership/membership-view.ts';
 
 /** A log of the entries 5 to 9 after a snapshot of entry 4. Entries 5 and 6 have term 2, and later ones term 3. */
 function viewOf(commitIndex = 6) {

@@ -2,9 +2,9 @@
 import type { Configuration, Member } from '@dsys/raft';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { configurationFault } from '../../src/membership/configuration.js';
-import { checkTarget, leaveJoint, nextStep } from '../../src/membership/membership-plan.js';
-import { member } from '../samples.js';
+import { configurationFault } from '../../src/membership/configuration.ts';
+import { checkTarget, leaveJoint, nextStep } from '../../src/membership/membership-plan.ts';
+import { member } from '../samples.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 const SELF = { cluster: 'c', group: 0, id: 'z', incarnation: 1 };

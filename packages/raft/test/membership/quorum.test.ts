@@ -1,8 +1,8 @@
 import type { Configuration } from '@dsys/raft';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { allMembers, hasQuorum, isVoter, majority, memberOf, quorumIndex } from '../../src/membership/quorum.js';
-import { member } from '../samples.js';
+import { allMembers, hasQuorum, isVoter, majority, memberOf, quorumIndex } from '../../src/membership/quorum.ts';
+import { member } from '../samples.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 

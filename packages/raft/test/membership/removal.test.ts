@@ -2,8 +2,8 @@
 import { bytesOf } from '@dsys/scenario-kit';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, onTestFinished, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { Cluster } from '../running.js';
+import { Harness } from '../harness.ts';
+import { Cluster } from '../running.ts';
 
 /** More than the 20 election timeouts after which a change on the harness fails. */
 const STALLED_MS = 2_500;

@@ -1,7 +1,7 @@
 /** Scripted membership scenarios. `golden/` has their transcripts. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { Transcript } from '../transcript.js';
+import { Harness } from '../harness.ts';
+import { Transcript } from '../transcript.ts';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>
   expect(transcript.toString()).toMatchFileSnapshot(`../golden/${name}.txt`);

@@ -1,8 +1,8 @@
 /** Writes that are not durable yet, or only partly. */
 import { describe, expect, test } from 'vitest';
-import { type RaftCore, raft } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { append, inject, requestVote, termsOf } from '../message-builders.js';
+import { type RaftCore, raft } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { append, inject, requestVote, termsOf } from '../message-builders.ts';
 
 const votesFor = (harness: Harness): string[] =>
   harness.mail.flatMap(({ to, message }) => (message.type === 'vote' && message.granted ? [to] : []));

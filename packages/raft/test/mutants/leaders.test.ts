@@ -1,7 +1,7 @@
 /** Regression tests for leader election and for what a leader sends. */
 import { describe, expect, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { behind, inject, matched, preVoteResult } from '../message-builders.js';
+import { Harness } from '../harness.ts';
+import { behind, inject, matched, preVoteResult } from '../message-builders.ts';
 
 describe('pre-votes', () => {
   test('R23, R25: the only node with the whole log is elected even though its term is behind', () => {

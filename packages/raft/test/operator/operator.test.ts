@@ -6,7 +6,7 @@ import { openBackup } from '@dsys/raft';
 import type { RaftNode } from '@dsys/raft/driver';
 import { operatorHandler, operatorListener } from '@dsys/raft/operator';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { Cluster, MEMBERS } from '../running.js';
+import { Cluster, MEMBERS } from '../running.ts';
 
 let cluster: Cluster;
 let leader: RaftNode;

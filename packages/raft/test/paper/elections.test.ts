@@ -1,7 +1,7 @@
 /** One test per rule of the paper about terms and elections. */
 import { describe, expect, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { append, inject, matched, preVote, preVoteResult, requestVote, vote } from '../message-builders.js';
+import { Harness } from '../harness.ts';
+import { append, inject, matched, preVote, preVoteResult, requestVote, vote } from '../message-builders.ts';
 
 /** n1 is a candidate in term 2, and its own vote is durable. */
 function candidate(count = 3): Harness {

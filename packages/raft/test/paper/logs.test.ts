@@ -1,7 +1,7 @@
 /** One test per rule of the paper about logs, commitment and retries. */
 import { describe, expect, test } from 'vitest';
-import { Harness, sentBy } from '../harness.js';
-import { append, entry, inject, matched, requestVote, termsOf } from '../message-builders.js';
+import { Harness, sentBy } from '../harness.ts';
+import { append, entry, inject, matched, requestVote, termsOf } from '../message-builders.ts';
 
 function led(count = 3, options: ConstructorParameters<typeof Harness>[1] = {}): Harness {
   const harness = new Harness(count, options);

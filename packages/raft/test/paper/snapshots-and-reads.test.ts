@@ -1,9 +1,9 @@
 /** One test per rule of the paper about compaction and clients, and of the thesis about reads. */
 import { snapshotInfo } from '@dsys/scenario-kit';
 import { describe, expect, test } from 'vitest';
-import type { SnapshotPoint } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { append, inject, matched, termsOf, wholeSnapshot } from '../message-builders.js';
+import type { SnapshotPoint } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { append, inject, matched, termsOf, wholeSnapshot } from '../message-builders.ts';
 
 const SNAPSHOT = new TextEncoder().encode('a\nb');
 

@@ -1,6 +1,6 @@
 /** Per-member entry size limits, and how the leader enforces them. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 const LARGE = 'x'.repeat(500);
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { AppendEntries } from '../../src/index.js';
-import { Harness } from '../harness.js';
+import type { AppendEntries } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
 
 /** The accounted size of an 8-byte command. */
 const EACH = 40;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 test('followers of an idle leader apply an entry 2 ms after the leader, and heartbeats then resume', () => {
   const harness = new Harness();

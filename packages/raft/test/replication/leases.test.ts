@@ -1,6 +1,6 @@
 /** No other leader is elected while a lease is valid, so lease reads are never stale (R11, thesis §6.4.1). */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 const LEASE = { leaseReads: { maxDriftPpm: 0 } };
 

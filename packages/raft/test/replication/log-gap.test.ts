@@ -1,6 +1,6 @@
 /** When a follower reports that the leader's messages start beyond the end of its log. */
 import { expect, test } from 'vitest';
-import { describeLogGap, noteLogGap } from '../../src/replication/log-gap.js';
+import { describeLogGap, noteLogGap } from '../../src/replication/log-gap.ts';
 
 /** A follower whose log ends at index 5, with an election timeout of at most 300 ms. */
 function follower() {

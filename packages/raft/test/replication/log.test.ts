@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { LogEntry } from '../../src/index.js';
-import { RaftLog, sizeOf } from '../../src/replication/log.js';
+import type { LogEntry } from '../../src/index.ts';
+import { RaftLog, sizeOf } from '../../src/replication/log.ts';
 
 /** A simple reference implementation: a list of entries after an index. */
 class Plain {

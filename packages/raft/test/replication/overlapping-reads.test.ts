@@ -1,6 +1,6 @@
 /** Reads with `readOverlapMs`. The heartbeat interval is 20 ms. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 function led(options = {}): Harness {
   const harness = new Harness(3, options);

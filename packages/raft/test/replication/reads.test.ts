@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RaftMessage } from '../../src/index.js';
-import { Harness, sentBy } from '../harness.js';
+import type { RaftMessage } from '../../src/index.ts';
+import { Harness, sentBy } from '../harness.ts';
 
 const inject = (harness: Harness, from: string, to: string, message: RaftMessage): RaftMessage[] =>
   sentBy(harness.step(to, { type: 'receive', from, message }));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { RaftMessage } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { append, inject, termsOf } from '../message-builders.js';
+import type { RaftMessage } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { append, inject, termsOf } from '../message-builders.ts';
 
 describe('a follower', () => {
   test('acknowledges entries only once they are durable', () => {

@@ -1,11 +1,11 @@
 /** Starting points for tests that check one rule on one node, with handwritten messages. */
 import type { Output } from '@dsys/core';
 import { bytesOf, snapshotInfo } from '@dsys/scenario-kit';
-import { encodeConfiguration } from '../../src/codec/configuration.js';
-import { encodeVersion } from '../../src/codec/version.js';
-import type { AppendEntriesResult, LogEntry, RaftMessage, RaftOptions, RaftTypes } from '../../src/index.js';
-import { Harness, members, sentBy } from '../harness.js';
-import { append, inject, matched, wholeSnapshot } from '../message-builders.js';
+import { encodeConfiguration } from '../../src/codec/configuration.ts';
+import { encodeVersion } from '../../src/codec/version.ts';
+import type { AppendEntriesResult, LogEntry, RaftMessage, RaftOptions, RaftTypes } from '../../src/index.ts';
+import { Harness, members, sentBy } from '../harness.ts';
+import { append, inject, matched, wholeSnapshot } from '../message-builders.ts';
 
 type Options = Partial<RaftOptions>;
 

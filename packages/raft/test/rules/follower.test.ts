@@ -1,10 +1,10 @@
 /** What a follower stores, acknowledges and commits, and how it treats snapshots and cluster UIDs. */
 import { describe, expect, test } from 'vitest';
-import { type RaftMessage, readDisk } from '../../src/index.js';
-import { isOutOfRounds, MAX_CLUSTER_UID, roundBefore, uidInName } from '../../src/membership/cluster-uid.js';
-import { RaftLog } from '../../src/replication/log.js';
-import { Harness, sentBy, THIS } from '../harness.js';
-import { append, entry, inject, termsOf, vote } from '../message-builders.js';
+import { type RaftMessage, readDisk } from '../../src/index.ts';
+import { isOutOfRounds, MAX_CLUSTER_UID, roundBefore, uidInName } from '../../src/membership/cluster-uid.ts';
+import { RaftLog } from '../../src/replication/log.ts';
+import { Harness, sentBy, THIS } from '../harness.ts';
+import { append, entry, inject, termsOf, vote } from '../message-builders.ts';
 import {
   configurationEntry,
   eventsOf,
@@ -15,7 +15,7 @@ import {
   timeoutAt,
   uidEntry,
   writing,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const matchesIn = (messages: RaftMessage[]) =>
   messages.map((each) => ('result' in each && each.result.matched ? each.result.matchIndex : each.type));

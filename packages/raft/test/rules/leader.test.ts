@@ -1,10 +1,10 @@
 /** How a leader replicates, limits proposals, serves reads and changes members, at the boundaries of each rule. */
 import { describe, expect, test } from 'vitest';
-import { hasCapacity } from '../../src/election/leader.js';
-import type { RaftMessage } from '../../src/index.js';
-import { hasLease } from '../../src/replication/reads.js';
-import { Harness, NEXT, sentBy, THIS } from '../harness.js';
-import { append, behind, inject, matched, vote } from '../message-builders.js';
+import { hasCapacity } from '../../src/election/leader.ts';
+import type { RaftMessage } from '../../src/index.ts';
+import { hasLease } from '../../src/replication/reads.ts';
+import { Harness, NEXT, sentBy, THIS } from '../harness.ts';
+import { append, behind, inject, matched, vote } from '../message-builders.ts';
 import {
   acknowledge,
   eventsOf,
@@ -15,7 +15,7 @@ import {
   rejection,
   snapshotAt,
   timeoutAt,
-} from './fixtures.js';
+} from './fixtures.ts';
 
 const progressOf = (harness: Harness, id: string) => harness.state('n1').progress.get(id)!;
 const ranges = (messages: RaftMessage[]) =>

@@ -1,10 +1,10 @@
 /** Rules that depend on the term: elections, what waits for a durable term, and who may depose a leader. */
 import { describe, expect, test } from 'vitest';
-import { readDisk } from '../../src/index.js';
-import { hasQuorum, isVoter, quorumIndex } from '../../src/membership/quorum.js';
-import { Harness, members, sentBy } from '../harness.js';
-import { append, inject, matched, preVote, preVoteResult, requestVote, vote } from '../message-builders.js';
-import { eventsOf, exchange, flushed, following, leading, snapshotAt, timeoutAt } from './fixtures.js';
+import { readDisk } from '../../src/index.ts';
+import { hasQuorum, isVoter, quorumIndex } from '../../src/membership/quorum.ts';
+import { Harness, members, sentBy } from '../harness.ts';
+import { append, inject, matched, preVote, preVoteResult, requestVote, vote } from '../message-builders.ts';
+import { eventsOf, exchange, flushed, following, leading, snapshotAt, timeoutAt } from './fixtures.ts';
 
 describe('elections', () => {
   test('a pre-vote is granted only for a term above the receiver’s', () => {

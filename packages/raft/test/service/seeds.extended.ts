@@ -1,12 +1,12 @@
 import { testLifeCycle } from '@dsys/scenario-kit/seeds';
 import { simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import * as alarm from '../../sim/raft-alarm.system.js';
-import { judge, options, system } from '../../sim/raft-bootstrap.system.js';
-import * as deploy from '../../sim/raft-deploy.system.js';
-import * as peers from '../../sim/raft-peers.system.js';
-import * as service from '../../sim/raft-service.system.js';
-import * as startup from '../../sim/raft-startup.system.js';
+import * as alarm from '../../sim/raft-alarm.system.ts';
+import { judge, options, system } from '../../sim/raft-bootstrap.system.ts';
+import * as deploy from '../../sim/raft-deploy.system.ts';
+import * as peers from '../../sim/raft-peers.system.ts';
+import * as service from '../../sim/raft-service.system.ts';
+import * as startup from '../../sim/raft-startup.system.ts';
 
 testLifeCycle(service);
 testLifeCycle(deploy);

@@ -1,7 +1,7 @@
 /** A member whose disk stays slow while the others serve a steady load. */
 import { NO_FAULTS, simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { replicateIn } from '../../src/entry-points/service-testing.js';
+import { replicateIn } from '../../src/entry-points/service-testing.ts';
 
 test('a member whose flushes take 1.5 s becomes ready under load', { tags: 'extended' }, async () => {
   const nodes = ['n1', 'n2', 'n3'];

@@ -5,12 +5,12 @@
  */
 import { explore, type Transition } from '@dsys/check';
 import { expect, test } from 'vitest';
-import type { Held, Resolution } from '../../../core/src/replicated/shards/messages.js';
-import { areConsistent } from '../../../core/src/replicated/shards/restore-check.js';
-import type { ShardState } from '../../../core/src/replicated/shards/state.js';
-import { summaryOf } from '../../../core/src/replicated/shards/summary.js';
-import { decodeValue } from '../../../core/src/values/values.js';
-import { contextAt, HANDLERS, openShard } from '../../../core/test/shards/plain-shard.js';
+import type { Held, Resolution } from '../../../core/src/replicated/shards/messages.ts';
+import { areConsistent } from '../../../core/src/replicated/shards/restore-check.ts';
+import type { ShardState } from '../../../core/src/replicated/shards/state.ts';
+import { summaryOf } from '../../../core/src/replicated/shards/summary.ts';
+import { decodeValue } from '../../../core/src/values/values.ts';
+import { contextAt, HANDLERS, openShard } from '../../../core/test/shards/plain-shard.ts';
 
 const [PARTICIPANT, HOME] = [0, 1];
 const KEYS = ['ada', 'bob'];

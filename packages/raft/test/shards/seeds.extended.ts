@@ -1,6 +1,6 @@
 import { reportOf, simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { judge, options, system } from '../../sim/shards.system.js';
+import { judge, options, system } from '../../sim/shards.system.ts';
 
 test('transactions across shards are strictly serializable under faults', { timeout: 600_000 }, async () => {
   let unmet = system.invariants![0]!.sometimes!;

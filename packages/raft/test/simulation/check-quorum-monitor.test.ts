@@ -1,7 +1,7 @@
 /** The simulation's check-quorum monitor. The election timeout is 300 ms. */
 import { expect, test } from 'vitest';
-import { isolatedLeadersStepDown as monitor } from '../../sim/check-quorum.js';
-import { Harness } from '../harness.js';
+import { isolatedLeadersStepDown as monitor } from '../../sim/check-quorum.ts';
+import { Harness } from '../harness.ts';
 
 const TERM = 2;
 const HINT = { type: 'read', slowLinks: [{ type: 'slowLink', peer: 'n2', maxSilenceMs: 1_000 }] };

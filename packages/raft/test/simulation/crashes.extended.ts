@@ -1,7 +1,7 @@
 /** The seeds that follow the one in `crashes.test.ts`. */
 import { describe, expect, test } from 'vitest';
-import { crashEverywhere } from './crashes.js';
-import { CLUSTERS } from './seeds.js';
+import { crashEverywhere } from './crashes.ts';
+import { CLUSTERS } from './seeds.ts';
 
 describe('a crash after each record of every write', () => {
   test.each(CLUSTERS)('%s recover correctly, with three more seeds', (_name, system, run) => {

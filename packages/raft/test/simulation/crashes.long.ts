@@ -1,7 +1,7 @@
 /** Like `crashes.test.ts`, with more and longer runs. */
 import { describe, expect, test } from 'vitest';
-import { crashEverywhere } from './crashes.js';
-import { CLUSTERS } from './seeds.js';
+import { crashEverywhere } from './crashes.ts';
+import { CLUSTERS } from './seeds.ts';
 
 const SEEDS = 40 * Number(process.env['DSYS_SCALE'] ?? 1);
 

@@ -5,9 +5,9 @@
 
 import type { Run } from '@dsys/scenario-kit/seeds';
 import { named, type SimNode, Simulation } from '@dsys/sim';
-import type { MembersOp } from '../../sim/members.js';
-import type { RaftTypes } from '../../src/index.js';
-import type { RaftSystem } from './seeds.js';
+import type { MembersOp } from '../../sim/members.ts';
+import type { RaftTypes } from '../../src/index.ts';
+import type { RaftSystem } from './seeds.ts';
 
 export interface Crashes {
   /** The number of crash points tested. */

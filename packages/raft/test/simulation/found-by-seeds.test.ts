@@ -1,6 +1,6 @@
 /** Regression tests for bugs that randomized simulation found in the core. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
+import { Harness } from '../harness.ts';
 
 test('a rejection of entries that the leader has since compacted triggers a snapshot, not a crash', () => {
   const harness = new Harness(3, { keepBytes: 0, snapshotAfterBytes: 200 });

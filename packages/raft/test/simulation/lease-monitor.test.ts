@@ -1,7 +1,7 @@
 /** The simulation's monitor of votes after contact with a leader. */
 import { expect, test } from 'vitest';
-import { leasesAreKept as monitor } from '../../sim/leases.js';
-import { Harness } from '../harness.js';
+import { leasesAreKept as monitor } from '../../sim/leases.ts';
+import { Harness } from '../harness.ts';
 
 /** Observes n2, which follows n1. `step` first assigns `change` to its state, so that it can vote when a core would not. */
 function observeFollower() {

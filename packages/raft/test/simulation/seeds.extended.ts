@@ -2,7 +2,7 @@
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { simulate } from '@dsys/sim';
 import { describe, expect, test } from 'vitest';
-import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.js';
+import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.ts';
 
 describe('simulation with faults', () => {
   test.each(CLUSTERS)('%s hold all invariants, with three more seeds', (_name, system, run) => {

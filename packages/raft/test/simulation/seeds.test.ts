@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { runSeeds } from '@dsys/scenario-kit/seeds';
 import { describe, expect, test } from 'vitest';
-import { systems as lasting } from '../../sim/lasting.systems.js';
-import { rows } from '../mutants.js';
-import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.js';
+import { systems as lasting } from '../../sim/lasting.systems.ts';
+import { rows } from '../mutants.ts';
+import { BRIEF, CLUSTERS, SYSTEMS } from './seeds.ts';
 
 describe('simulation with faults', () => {
   test.each(CLUSTERS)('%s hold all invariants', { tags: 'extended' }, (_name, system, run) => {

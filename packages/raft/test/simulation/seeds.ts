@@ -1,13 +1,13 @@
 /** The simulated clusters. */
 import type { Run } from '@dsys/scenario-kit/seeds';
 import type { System, SystemModule } from '@dsys/sim';
-import { systems as late } from '../../sim/late.systems.js';
-import type { MembersOp } from '../../sim/members.js';
-import { systems as changing } from '../../sim/membership.systems.js';
-import { systems as initialMembers } from '../../sim/static.systems.js';
-import * as three from '../../sim/system.js';
-import { judge } from '../../sim/workload.js';
-import type { RaftTypes } from '../../src/index.js';
+import { systems as late } from '../../sim/late.systems.ts';
+import type { MembersOp } from '../../sim/members.ts';
+import { systems as changing } from '../../sim/membership.systems.ts';
+import { systems as initialMembers } from '../../sim/static.systems.ts';
+import * as three from '../../sim/system.ts';
+import { judge } from '../../sim/workload.ts';
+import type { RaftTypes } from '../../src/index.ts';
 
 export type RaftSystem = System<RaftTypes, MembersOp>;
 

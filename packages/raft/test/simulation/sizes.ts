@@ -1,7 +1,7 @@
 /** Measures the cost of an operation in fault-free clusters of several sizes. */
 import { NO_FAULTS, type SimulationResult, simulate } from '@dsys/sim';
-import { RUN, raftSystem } from '../../sim/cluster.js';
-import { judge } from '../../sim/workload.js';
+import { RUN, raftSystem } from '../../sim/cluster.ts';
+import { judge } from '../../sim/workload.ts';
 
 /** The result for one cluster size. */
 export interface SizeReport {

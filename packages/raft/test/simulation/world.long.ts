@@ -1,7 +1,7 @@
 /** Like `world.test.ts`, with more seeds and larger clusters. Prints the measurements. */
 import { expect, test } from 'vitest';
-import { failovers } from '../virtual-cluster.js';
-import { runOfSize } from './sizes.js';
+import { failovers } from '../virtual-cluster.ts';
+import { runOfSize } from './sizes.ts';
 
 test('failover takes at most twice the maximum election timeout at p99', () => {
   const took = failovers(1_000);

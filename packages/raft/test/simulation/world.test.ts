@@ -1,7 +1,7 @@
 /** Simulated clusters of several sizes recover from partitions and crashes. */
 import { describe, expect, test } from 'vitest';
-import { failovers, VirtualCluster } from '../virtual-cluster.js';
-import { runOfSize } from './sizes.js';
+import { failovers, VirtualCluster } from '../virtual-cluster.ts';
+import { runOfSize } from './sizes.ts';
 
 describe('a partition that heals', () => {
   test('raises no term if a follower was isolated (thesis §9.6)', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { InstallSnapshot } from '../../src/index.js';
-import { Harness, typesOf } from '../harness.js';
-import { append, behind, inject, wholeSnapshot } from '../message-builders.js';
+import type { InstallSnapshot } from '../../src/index.ts';
+import { Harness, typesOf } from '../harness.ts';
+import { append, behind, inject, wholeSnapshot } from '../message-builders.ts';
 
 describe('snapshots', () => {
   test('are recorded in the log, and compact earlier entries in memory and on disk', () => {

@@ -1,8 +1,8 @@
 /** Restarts, replication and compaction during corruption recovery, and state machines that are ahead of the log. */
 import { describe, expect, test } from 'vitest';
-import { type RaftCore, type RaftRecord, raft } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { append, behind, entry } from '../message-builders.js';
+import { type RaftCore, type RaftRecord, raft } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { append, behind, entry } from '../message-builders.ts';
 
 describe('a durable state machine that is ahead of a corrupted log', () => {
   const protocol = raft({ cluster: 'c' });

@@ -1,8 +1,8 @@
 /** Corruption recovery: what a node that has lost durable records must not do, and how it is repaired. */
 import { expect, test } from 'vitest';
-import { Harness, sentBy } from '../harness.js';
-import { append, inject, matched, preVote, requestVote, termsOf } from '../message-builders.js';
-import { Transcript } from '../transcript.js';
+import { Harness, sentBy } from '../harness.ts';
+import { append, inject, matched, preVote, requestVote, termsOf } from '../message-builders.ts';
+import { Transcript } from '../transcript.ts';
 
 /** n1 is the leader, n2 is up to date and n3 is partitioned. Then n2 loses its entries from `index` on. */
 function damaged(index = 3): Harness {

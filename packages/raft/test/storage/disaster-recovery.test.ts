@@ -1,8 +1,8 @@
 /** Building a new cluster from one survivor after the permanent loss of a majority. */
 import { expect, test } from 'vitest';
-import { DamagedSurvivor, decodeRecord, type RaftCore, raft, recoverFromSurvivor, WrongDisk } from '../../src/index.js';
-import { Harness } from '../harness.js';
-import { append } from '../message-builders.js';
+import { DamagedSurvivor, decodeRecord, type RaftCore, raft, recoverFromSurvivor, WrongDisk } from '../../src/index.ts';
+import { Harness } from '../harness.ts';
+import { append } from '../message-builders.ts';
 
 const MEMBER = { id: 'n2', incarnation: 1, address: 'new' };
 const TO = { cluster: 'second life' };

@@ -1,7 +1,7 @@
 /** A leader whose disk is full or hung, including two golden transcripts. */
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { Transcript } from '../transcript.js';
+import { Harness } from '../harness.ts';
+import { Transcript } from '../transcript.ts';
 
 test('golden: a leader with a full disk rejects writes, serves reads and transfers leadership', async () => {
   const harness = new Harness(3);

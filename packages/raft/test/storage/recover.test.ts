@@ -1,6 +1,6 @@
 import type { StoredRecord } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { encodeConfiguration, type RaftCore, type RaftRecord, raft, WrongDisk } from '../../src/index.js';
+import { encodeConfiguration, type RaftCore, type RaftRecord, raft, WrongDisk } from '../../src/index.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3'].map((id) => ({ id, incarnation: 1, address: '' }));
 const OPTIONS = { bootstrap: { voters: MEMBERS, outgoing: null, learners: [] } };

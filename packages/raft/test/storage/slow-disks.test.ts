@@ -1,8 +1,8 @@
 /** Disks that become slow while the cluster runs. The election timeout is 50 to 150 ms. */
 import { openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import { Harness } from '../harness.js';
-import { Cluster } from '../running.js';
+import { Harness } from '../harness.ts';
+import { Cluster } from '../running.ts';
 
 /** Starts three nodes whose flushes take the time in `delays`. */
 async function start(options = {}) {

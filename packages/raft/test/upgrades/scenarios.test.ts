@@ -1,7 +1,7 @@
 /** Scripted upgrade scenarios. `golden/` has their transcripts, which mark every version other than 1. */
 import { expect, test } from 'vitest';
-import { Harness, NEXT, THIS } from '../harness.js';
-import { Transcript } from '../transcript.js';
+import { Harness, NEXT, THIS } from '../harness.ts';
+import { Transcript } from '../transcript.ts';
 
 const golden = (transcript: Transcript, name: string): Promise<void> =>
   expect(transcript.toString()).toMatchFileSnapshot(`../golden/${name}.txt`);

@@ -1,10 +1,10 @@
 /** Upgrades and rollbacks: which release may run when, and that no node receives a format that it cannot read. */
 import { describe, expect, test } from 'vitest';
-import type { NewerDisk, RaftOptions } from '../../src/index.js';
-import type { Version } from '../../src/upgrades/version.js';
-import { nextVersion } from '../../src/upgrades/version-negotiation.js';
-import { Harness, NEXT, THIS } from '../harness.js';
-import { inject } from '../message-builders.js';
+import type { NewerDisk, RaftOptions } from '../../src/index.ts';
+import type { Version } from '../../src/upgrades/version.ts';
+import { nextVersion } from '../../src/upgrades/version-negotiation.ts';
+import { Harness, NEXT, THIS } from '../harness.ts';
+import { inject } from '../message-builders.ts';
 
 const versionOf = (harness: Harness, id: string): string => {
   const { spoken, readable } = harness.state(id).version;

@@ -1,21 +1,21 @@
 import { type OptionNames, resolveOptions, withoutUndefined } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
-import { checkObject } from '../checked.js';
-import { JUDGED } from '../checking/violation.js';
-import { type Run, replayActions, runOf } from '../runs/run.js';
-import { type ShrinkOptions, shrink, shrinking } from '../runs/shrink.js';
+import { checkObject } from '../checked.ts';
+import { JUDGED } from '../checking/violation.ts';
+import { type Run, replayActions, runOf } from '../runs/run.ts';
+import { type ShrinkOptions, shrink, shrinking } from '../runs/shrink.ts';
 import {
   SERVICE_OPTION_NAMES,
   type SimulateServiceOptions,
   shrinkService,
   simulateService,
-} from '../services/simulate.js';
-import type { ServiceSystem } from '../services/system.js';
-import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
-import { simulate } from '../simulation.js';
-import type { SimulationResult } from '../simulation-result.js';
-import type { System } from '../system.js';
-import { type Judge, reportOf, violationOf } from './seed-report.js';
+} from '../services/simulate.ts';
+import type { ServiceSystem } from '../services/system.ts';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.ts';
+import { simulate } from '../simulation.ts';
+import type { SimulationResult } from '../simulation-result.ts';
+import type { System } from '../system.ts';
+import { type Judge, reportOf, violationOf } from './seed-report.ts';
 
 /** A replayable run of a failing seed. */
 export interface ReproducedSeed {

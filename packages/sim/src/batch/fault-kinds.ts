@@ -4,8 +4,8 @@
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type Random, seededRandom, split } from '@dsys/core';
-import { checkHas } from '../checked.js';
-import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../faults/profile.js';
+import { checkHas } from '../checked.ts';
+import { drawProfile, NO_FAULTS, type Profile, type Tolerated } from '../faults/profile.ts';
 
 /** Profile fields that are not kinds of fault: latencies, and settings of the recovery phase. */
 const RATES: readonly string[] = ['name', 'latencyUs', 'flushUs', 'applyUs', 'away'];

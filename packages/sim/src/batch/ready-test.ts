@@ -1,10 +1,10 @@
 /** Generates the source code of a regression test from a failing run. */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { checkHas, checkObject } from '../checked.js';
-import { describeInvariant, JUDGED, STALLED } from '../checking/violation.js';
-import type { Run } from '../runs/run.js';
-import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.js';
-import { BATCH_OPTION_NAMES, type SimulateSeedsOptions } from './simulate-seeds.js';
+import { checkHas, checkObject } from '../checked.ts';
+import { describeInvariant, JUDGED, STALLED } from '../checking/violation.ts';
+import type { Run } from '../runs/run.ts';
+import { knownOptions, SIMULATE_OPTION_NAMES, type SimulateOptions } from '../simulate-options.ts';
+import { BATCH_OPTION_NAMES, type SimulateSeedsOptions } from './simulate-seeds.ts';
 
 /** Options of {@link toTestSource}. */
 export interface TestSourceOptions {

@@ -1,7 +1,7 @@
 import { wrongType } from '@dsys/codec';
-import { checkHas } from '../checked.js';
-import { describeInvariant } from '../checking/violation.js';
-import type { SeedReport } from './seed-report.js';
+import { checkHas } from '../checked.ts';
+import { describeInvariant } from '../checking/violation.ts';
+import type { SeedReport } from './seed-report.ts';
 
 /** The outcome of a batch of seeds. */
 export type Outcome =

@@ -2,13 +2,13 @@
 /** Validates the exports of a system module. */
 
 import { outOfRange, wrongType } from '@dsys/codec';
-import { checkHas, checkObject } from '../checked.js';
-import type { TraceFormatters } from '../runs/trace.js';
-import type { ServiceSystem } from '../services/system.js';
-import type { ServiceTraceFormatters } from '../services/trace.js';
-import type { SimulateOptions } from '../simulate-options.js';
-import type { System } from '../system.js';
-import type { Judge, MinimumActivity } from './seed-report.js';
+import { checkHas, checkObject } from '../checked.ts';
+import type { TraceFormatters } from '../runs/trace.ts';
+import type { ServiceSystem } from '../services/system.ts';
+import type { ServiceTraceFormatters } from '../services/trace.ts';
+import type { SimulateOptions } from '../simulate-options.ts';
+import type { System } from '../system.ts';
+import type { Judge, MinimumActivity } from './seed-report.ts';
 
 /** A {@link System} or a {@link ServiceSystem} with any type arguments. */
 export type AnySystem = System<any, any> | ServiceSystem<any, any>;

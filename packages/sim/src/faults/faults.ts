@@ -4,10 +4,10 @@
  */
 import { below, between, pick, type Random, shuffle, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Links } from '../scheduler/links.js';
-import type { ScheduledNode, ScheduledWorld } from '../scheduler/scheduled.js';
-import { named, type SimAction } from '../world/action.js';
-import type { Profile, Recurring } from './profile.js';
+import type { Links } from '../scheduler/links.ts';
+import type { ScheduledNode, ScheduledWorld } from '../scheduler/scheduled.ts';
+import { named, type SimAction } from '../world/action.ts';
+import type { Profile, Recurring } from './profile.ts';
 
 interface FaultPlanOptions<N extends ScheduledNode> {
   readonly world: Pick<ScheduledWorld<N>, 'now' | 'nodes' | 'network'>;

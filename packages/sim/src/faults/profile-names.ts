@@ -1,6 +1,6 @@
 /** Refuses unknown names in a profile. A misspelt fault would otherwise never happen. */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import type { Profile } from './profile.js';
+import type { Profile } from './profile.ts';
 
 const RECURRING = { everyUs: true, forUs: true } as const;
 

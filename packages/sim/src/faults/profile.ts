@@ -5,9 +5,9 @@
  */
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import { below, between, chance, pick, type Random, split } from '@dsys/core';
-import { checkHas, checkObject } from '../checked.js';
-import type { Bandwidth } from '../scheduler/links.js';
-import { checkProfileNames } from './profile-names.js';
+import { checkHas, checkObject } from '../checked.ts';
+import type { Bandwidth } from '../scheduler/links.ts';
+import { checkProfileNames } from './profile-names.ts';
 
 /** An inclusive range. */
 export type Range = readonly [min: number, max: number];

@@ -4,7 +4,7 @@
  */
 import { type Random, seededRandom, split } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
-import { digestOf } from '../runs/digest.js';
+import { digestOf } from '../runs/digest.ts';
 
 /** An outgoing frame, before tampering. */
 export interface OutgoingFrame {

@@ -1,8 +1,8 @@
 /** Applies the faults of a plan. It uses the ordinary actions, so a recording contains them like any other fault. */
 import { unreachable } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { named, type SimAction } from '../world/action.js';
-import type { LastingFault } from './types.js';
+import { named, type SimAction } from '../world/action.ts';
+import type { LastingFault } from './types.ts';
 
 /** The scheduler's means of causing faults. */
 export interface FaultHost {

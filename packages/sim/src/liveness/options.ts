@@ -1,9 +1,9 @@
 /** Validates the options of the liveness mode, and fills in their defaults. */
 import { integerWithin, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { checkObject } from '../checked.js';
-import type { Range, Tolerated } from '../faults/profile.js';
-import type { CoreChoice, LastingFault, LivenessOptions, LivenessPlan } from './types.js';
+import { checkObject } from '../checked.ts';
+import type { Range, Tolerated } from '../faults/profile.ts';
+import type { CoreChoice, LastingFault, LivenessOptions, LivenessPlan } from './types.ts';
 
 /** Options with defaults applied, except those that depend on the system. */
 export type LivenessSettings = LivenessOptions &

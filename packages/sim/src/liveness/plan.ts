@@ -5,9 +5,9 @@
 import { outOfRange } from '@dsys/codec';
 import { below, between, chance, pick, type Random, seededRandom, shuffle, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Range, Tolerated } from '../faults/profile.js';
-import { checkCore, checkPlan, type LivenessSettings } from './options.js';
-import type { CoreChoice, LastingFault, LivenessHooks, LivenessPlan } from './types.js';
+import type { Range, Tolerated } from '../faults/profile.ts';
+import { checkCore, checkPlan, type LivenessSettings } from './options.ts';
+import type { CoreChoice, LastingFault, LivenessHooks, LivenessPlan } from './types.ts';
 
 type PlannedSystem = LivenessHooks & { readonly nodes: readonly NodeId[] };
 

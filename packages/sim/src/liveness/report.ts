@@ -1,6 +1,6 @@
 /** Describes a stall for people. */
 import { unreachable } from '@dsys/codec';
-import type { LastingFault, LivenessPlan } from './types.js';
+import type { LastingFault, LivenessPlan } from './types.ts';
 
 /** A gap that has reached its limit. */
 export interface Stall {

@@ -2,11 +2,11 @@
  * Shrinks a stall. Removing actions would prove nothing, because any protocol stalls if enough of its messages are
  * dropped. So each step removes one fault from the plan and simulates the seed again.
  */
-import { STALLED } from '../checking/violation.js';
-import type { ShrinkOptions } from '../runs/shrink.js';
-import type { SimulateOptions } from '../simulate-options.js';
-import type { SimulationResult } from '../simulation-result.js';
-import type { LivenessHooks, LivenessOptions, LivenessPlan } from './types.js';
+import { STALLED } from '../checking/violation.ts';
+import type { ShrinkOptions } from '../runs/shrink.ts';
+import type { SimulateOptions } from '../simulate-options.ts';
+import type { SimulationResult } from '../simulation-result.ts';
+import type { LivenessHooks, LivenessOptions, LivenessPlan } from './types.ts';
 
 /** Yields the options to simulate, and returns the recorded result of the simplest ones that still stall. */
 export function* shrinkingPlan(

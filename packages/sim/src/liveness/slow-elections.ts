@@ -1,5 +1,5 @@
-import { checkHas } from '../checked.js';
-import type { LastingFault, LivenessPlan } from './types.js';
+import { checkHas } from '../checked.ts';
+import type { LastingFault, LivenessPlan } from './types.ts';
 
 const SLOW_FLUSH_US = 300_000;
 

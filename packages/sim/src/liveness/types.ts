@@ -1,7 +1,7 @@
 /** The public types of the liveness mode. */
 import type { Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Range } from '../faults/profile.js';
+import type { Range } from '../faults/profile.ts';
 
 /**
  * Options of the liveness mode. After the random faults, the simulator heals a *core* of nodes that form a quorum, gives

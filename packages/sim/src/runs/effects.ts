@@ -9,8 +9,8 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { MemoryDisk } from '@dsys/wal';
-import type { HistoryEvent } from '../checking/history.js';
-import { Digest } from './digest.js';
+import type { HistoryEvent } from '../checking/history.ts';
+import { Digest } from './digest.ts';
 
 /** The parts of a node whose final state the digest covers. */
 export interface FinalNode {

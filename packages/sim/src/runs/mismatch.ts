@@ -3,12 +3,12 @@
  * `docs/decisions/0172-saved-runs.md` has the reasons.
  */
 import type { Violation } from '@dsys/core';
-import { describeInvariant, JUDGED, RECOVERS, STALLED } from '../checking/violation.js';
-import { warn } from '../warn.js';
-import { currentRelease } from './release.js';
-import type { Performed, ReplayedIn } from './replay.js';
-import type { Replayable } from './run.js';
-import type { TraceEvent } from './trace.js';
+import { describeInvariant, JUDGED, RECOVERS, STALLED } from '../checking/violation.ts';
+import { warn } from '../warn.ts';
+import { currentRelease } from './release.ts';
+import type { Performed, ReplayedIn } from './replay.ts';
+import type { Replayable } from './run.ts';
+import type { TraceEvent } from './trace.ts';
 
 /** The first evidence that a replay is not the recorded run. */
 export interface ReplayMismatch {

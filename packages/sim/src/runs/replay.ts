@@ -1,13 +1,13 @@
 /** Replay of recorded actions, shared by synchronous cores and async services. */
 import type { Violation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { Skew } from '../faults/skew.js';
-import type { TimedAction } from '../simulation-result.js';
-import { named, type SimAction } from '../world/action.js';
-import type { Network } from '../world/network.js';
-import { EffectsDigest, type FinalNode } from './effects.js';
-import type { ReplayMismatch } from './mismatch.js';
-import type { RunOptions } from './run.js';
+import type { Skew } from '../faults/skew.ts';
+import type { TimedAction } from '../simulation-result.ts';
+import { named, type SimAction } from '../world/action.ts';
+import type { Network } from '../world/network.ts';
+import { EffectsDigest, type FinalNode } from './effects.ts';
+import type { ReplayMismatch } from './mismatch.ts';
+import type { RunOptions } from './run.ts';
 
 /** The parts of a `World` or `ServiceWorld` that a replay needs. */
 interface ReplayedWorld {

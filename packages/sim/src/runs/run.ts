@@ -2,14 +2,14 @@
 
 import { DecodeError, type OptionNames, outOfRange, resolveOptions } from '@dsys/codec';
 import type { ProtocolTypes, Violation } from '@dsys/core';
-import { checkHas } from '../checked.js';
-import type { SimulationResult, TimedAction } from '../simulation-result.js';
-import type { System } from '../system.js';
-import { parseAction } from '../world/action.js';
-import { World } from '../world/world.js';
-import { compared } from './mismatch.js';
-import { currentRelease } from './release.js';
-import { atOnce, type Performed, type ReplayedIn, replaying } from './replay.js';
+import { checkHas } from '../checked.ts';
+import type { SimulationResult, TimedAction } from '../simulation-result.ts';
+import type { System } from '../system.ts';
+import { parseAction } from '../world/action.ts';
+import { World } from '../world/world.ts';
+import { compared } from './mismatch.ts';
+import { currentRelease } from './release.ts';
+import { atOnce, type Performed, type ReplayedIn, replaying } from './replay.ts';
 
 /** The format version in which runs are saved. {@link parseRun} also reads version 1. */
 export const RUN_VERSION = 2;

@@ -7,16 +7,16 @@
  */
 import { type OptionNames, resolveOptions } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
-import { checkHas } from '../checked.js';
-import { RECOVERS, STALLED } from '../checking/violation.js';
-import { shrinkingPlan } from '../liveness/shrink-plan.js';
-import type { LivenessHooks } from '../liveness/types.js';
-import { simulate } from '../simulation.js';
-import type { LivenessResult, TimedAction } from '../simulation-result.js';
-import type { System } from '../system.js';
-import { named } from '../world/action.js';
-import type { Performed } from './replay.js';
-import { type Run, type RunOptions, replayActions, runOf } from './run.js';
+import { checkHas } from '../checked.ts';
+import { RECOVERS, STALLED } from '../checking/violation.ts';
+import { shrinkingPlan } from '../liveness/shrink-plan.ts';
+import type { LivenessHooks } from '../liveness/types.ts';
+import { simulate } from '../simulation.ts';
+import type { LivenessResult, TimedAction } from '../simulation-result.ts';
+import type { System } from '../system.ts';
+import { named } from '../world/action.ts';
+import type { Performed } from './replay.ts';
+import { type Run, type RunOptions, replayActions, runOf } from './run.ts';
 
 /** Options of {@link shrink}. */
 export interface ShrinkOptions {

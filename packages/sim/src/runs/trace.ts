@@ -15,19 +15,19 @@ import {
   type ProtocolTypes,
 } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { checkHas, checkObject } from '../checked.js';
-import type { TimedAction } from '../simulation-result.js';
-import type { System } from '../system.js';
-import type { SimAction } from '../world/action.js';
-import { externalEventOf } from '../world/external-actions.js';
-import type { Frame } from '../world/network.js';
-import type { PendingOperation } from '../world/operations.js';
-import type { SimNode } from '../world/sim-node.js';
-import { World, type WorldOptions } from '../world/world.js';
-import { compared, type SkipMark, withMismatch } from './mismatch.js';
-import { atOnce, replaying } from './replay.js';
-import { parsedActions, type Replayable, type Run } from './run.js';
-import { type VectorClock, VectorClocks } from './vector-clocks.js';
+import { checkHas, checkObject } from '../checked.ts';
+import type { TimedAction } from '../simulation-result.ts';
+import type { System } from '../system.ts';
+import type { SimAction } from '../world/action.ts';
+import { externalEventOf } from '../world/external-actions.ts';
+import type { Frame } from '../world/network.ts';
+import type { PendingOperation } from '../world/operations.ts';
+import type { SimNode } from '../world/sim-node.ts';
+import { World, type WorldOptions } from '../world/world.ts';
+import { compared, type SkipMark, withMismatch } from './mismatch.ts';
+import { atOnce, replaying } from './replay.ts';
+import { parsedActions, type Replayable, type Run } from './run.ts';
+import { type VectorClock, VectorClocks } from './vector-clocks.ts';
 
 /** Formatters for a protocol's trace. Each should return a short string. */
 export interface TraceFormatters<V extends ProtocolTypes> {

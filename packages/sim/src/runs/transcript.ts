@@ -2,8 +2,8 @@
 
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
-import type { System } from '../system.js';
-import { type Traceable, type TraceEvent, type TraceFormatters, traceOf } from './trace.js';
+import type { System } from '../system.ts';
+import { type Traceable, type TraceEvent, type TraceFormatters, traceOf } from './trace.ts';
 
 /** Options of {@link transcript}. */
 export interface TranscriptOptions {

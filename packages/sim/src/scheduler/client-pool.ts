@@ -5,7 +5,7 @@
  */
 import { between, type Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { PendingOperation } from '../world/operations.js';
+import type { PendingOperation } from '../world/operations.ts';
 
 interface Client {
   name: number;

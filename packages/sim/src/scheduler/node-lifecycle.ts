@@ -1,4 +1,4 @@
-import type { Skew } from '../faults/skew.js';
+import type { Skew } from '../faults/skew.ts';
 
 /** The scheduler's state for one node. */
 interface Life<D> {

@@ -2,11 +2,11 @@
 import type { Random, Violation } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import type { MemoryDisk } from '@dsys/wal';
-import type { HistoryEvent } from '../checking/history.js';
-import type { Skew } from '../faults/skew.js';
-import type { EffectsDigest } from '../runs/effects.js';
-import type { SimAction } from '../world/action.js';
-import type { Frame, Network } from '../world/network.js';
+import type { HistoryEvent } from '../checking/history.ts';
+import type { Skew } from '../faults/skew.ts';
+import type { EffectsDigest } from '../runs/effects.ts';
+import type { SimAction } from '../world/action.ts';
+import type { Frame, Network } from '../world/network.ts';
 
 /** A kind of pending work that the scheduler completes: a flush, a state machine task or a snapshot task. */
 export type PendingWork = 'flushed' | 'applied' | 'snapshot';

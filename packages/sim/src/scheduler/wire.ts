@@ -1,6 +1,6 @@
 /** Random latency, loss and duplication of frames. Reordering results from differing latencies. */
 import { nextUint32, type Random } from '@dsys/core';
-import type { Profile, Range } from '../faults/profile.js';
+import type { Profile, Range } from '../faults/profile.ts';
 
 /** Samples the delivery of each frame. */
 export class Wire {

@@ -1,5 +1,5 @@
 /** The history records a rejection of `workload.ask` as `info`, without its error. This warning shows the error. */
-import { warn } from '../warn.js';
+import { warn } from '../warn.ts';
 
 const warned = new WeakSet<object>();
 

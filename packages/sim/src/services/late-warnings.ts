@@ -1,5 +1,5 @@
 /** Warnings that arise while a node is running. They wait, because `console.warn` may read the clock, which a node must not. */
-import { warn } from '../warn.js';
+import { warn } from '../warn.ts';
 
 const known = new Set<string>();
 const unprinted: string[] = [];

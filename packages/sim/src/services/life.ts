@@ -5,13 +5,13 @@
 import { type Random, seededRandom, split } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
 import { type MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
-import { LifeClock } from './clock.js';
-import { serve } from './globals/fetch.js';
-import type { RequestData, ResponseData } from './globals/http-messages.js';
-import { type GlobalsHost, ProcessGlobals } from './globals/process-globals.js';
-import { type ObservedProcess, SharedService } from './shared-state.js';
-import type { ServiceEnv, ServiceSystem } from './system.js';
-import { LifeTransport, PeerListTransport } from './transport.js';
+import { LifeClock } from './clock.ts';
+import { serve } from './globals/fetch.ts';
+import type { RequestData, ResponseData } from './globals/http-messages.ts';
+import { type GlobalsHost, ProcessGlobals } from './globals/process-globals.ts';
+import { type ObservedProcess, SharedService } from './shared-state.ts';
+import type { ServiceEnv, ServiceSystem } from './system.ts';
+import { LifeTransport, PeerListTransport } from './transport.ts';
 
 /** The callbacks through which a process reaches its node. */
 export interface LifeHost extends GlobalsHost {

@@ -2,11 +2,11 @@
 import { isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
 import { MemoryDisk } from '@dsys/wal';
-import { type DiskFault, harmDisk } from '../faults/disk-faults.js';
-import { firstUsAt, localMs } from '../faults/skew.js';
-import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.js';
-import { Life, type LifeHost } from './life.js';
-import type { ServiceSystem } from './system.js';
+import { type DiskFault, harmDisk } from '../faults/disk-faults.ts';
+import { firstUsAt, localMs } from '../faults/skew.ts';
+import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.ts';
+import { Life, type LifeHost } from './life.ts';
+import type { ServiceSystem } from './system.ts';
 
 /** The callbacks through which a node reaches its `ServiceWorld`. */
 export interface ServiceSurroundings<S> {

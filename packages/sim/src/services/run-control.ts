@@ -1,9 +1,9 @@
 /** Lets a system script a run, such as an operator's steps during a deployment. */
 import type { Random } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { CoreChoice } from '../liveness/types.js';
-import type { SimAction } from '../world/action.js';
-import type { ServiceNode } from './node.js';
+import type { CoreChoice } from '../liveness/types.ts';
+import type { SimAction } from '../world/action.ts';
+import type { ServiceNode } from './node.ts';
 
 /**
  * The run that {@link ServiceSystem.prepare} receives. Call its methods from the nodes' code. A replay ignores `inject`,

@@ -1,13 +1,13 @@
 import type { Random } from '@dsys/core';
 import type { NodeId, Transport, TransportLimits } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import type { HistoryEvent } from '../checking/history.js';
-import type { Observer } from '../checking/monitor.js';
-import type { Tamper } from '../faults/tamper.js';
-import type { LivenessHooks } from '../liveness/types.js';
-import type { ServiceClock } from './clock.js';
-import type { ServiceRun } from './run-control.js';
-import type { ServiceWorld } from './world.js';
+import type { HistoryEvent } from '../checking/history.ts';
+import type { Observer } from '../checking/monitor.ts';
+import type { Tamper } from '../faults/tamper.ts';
+import type { LivenessHooks } from '../liveness/types.ts';
+import type { ServiceClock } from './clock.ts';
+import type { ServiceRun } from './run-control.ts';
+import type { ServiceWorld } from './world.ts';
 
 /**
  * Describes how to simulate a promise-based service: its nodes, client workload and invariants. The service must do all

@@ -1,4 +1,4 @@
-import { builtIn } from './turn.js';
+import { builtIn } from './turn.ts';
 
 const STREAMS = ['Inflate', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'];
 

@@ -4,4 +4,4 @@
  *     expect.extend(simMatchers);
  *     test('holds', () => expect(simulateSeeds(system, { seeds: 50 })).toPassSimulation());
  */
-export { type MatcherResult, type SimMatchers, simMatchers } from './matchers.js';
+export { type MatcherResult, type SimMatchers, simMatchers } from './matchers.ts';

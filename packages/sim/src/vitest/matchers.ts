@@ -1,12 +1,12 @@
 import type { Violation } from '@dsys/core';
 import type {} from 'vitest';
-import { toTestSource } from '../batch/ready-test.js';
-import { isUnchecked } from '../batch/seed-report.js';
-import type { SeedFailure, SeedsResult } from '../batch/simulate-seeds.js';
-import { summaryLines } from '../batch/summary.js';
-import { UncheckedCalls } from '../checking/mistakes.js';
-import { describeInvariant, STALLED } from '../checking/violation.js';
-import type { SimulationResult } from '../simulation-result.js';
+import { toTestSource } from '../batch/ready-test.ts';
+import { isUnchecked } from '../batch/seed-report.ts';
+import type { SeedFailure, SeedsResult } from '../batch/simulate-seeds.ts';
+import { summaryLines } from '../batch/summary.ts';
+import { UncheckedCalls } from '../checking/mistakes.ts';
+import { describeInvariant, STALLED } from '../checking/violation.ts';
+import type { SimulationResult } from '../simulation-result.ts';
 
 /** The matcher that {@link simMatchers} adds to `expect`. */
 export interface SimMatchers<R> {

@@ -1,7 +1,7 @@
 import { type OptionNames, resolveOptions, withoutUndefined } from '@dsys/codec';
 import type { Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { named, type SimAction } from './action.js';
+import { named, type SimAction } from './action.ts';
 
 /**
  * Limits on the actions that `World.enabled` offers in addition to deliveries and completions. `World.perform` ignores

@@ -1,8 +1,8 @@
 import type { NodeId } from '@dsys/transport';
-import type { ScheduledNode } from '../scheduler/scheduled.js';
-import { named, type SimAction } from './action.js';
-import type { Spending } from './budget.js';
-import type { Frame } from './network.js';
+import type { ScheduledNode } from '../scheduler/scheduled.ts';
+import { named, type SimAction } from './action.ts';
+import type { Spending } from './budget.ts';
+import type { Frame } from './network.ts';
 
 /** The parts of a `World` that determine which actions are enabled. */
 interface Choices {

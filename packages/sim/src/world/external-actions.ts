@@ -1,6 +1,6 @@
-import type { TraceEvent } from '../runs/trace.js';
-import type { SimAction } from './action.js';
-import type { Frame } from './network.js';
+import type { TraceEvent } from '../runs/trace.ts';
+import type { SimAction } from './action.ts';
+import type { Frame } from './network.ts';
 
 /** Actions that already appear in the trace through the nodes' own events. */
 const BY_NODES: ReadonlySet<string> = /* @__PURE__ */ new Set([

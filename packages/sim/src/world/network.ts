@@ -1,6 +1,6 @@
 /** The simulated network. */
 import type { Lane, NodeId } from '@dsys/transport';
-import { digestOf } from '../runs/digest.js';
+import { digestOf } from '../runs/digest.ts';
 
 /** An encoded message in flight. */
 export interface Frame {

@@ -1,8 +1,8 @@
 import type { NodeId } from '@dsys/transport';
-import type { DiskFault } from '../faults/disk-faults.js';
-import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.js';
-import type { SimAction } from './action.js';
-import type { Spending } from './budget.js';
+import type { DiskFault } from '../faults/disk-faults.ts';
+import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.ts';
+import type { SimAction } from './action.ts';
+import type { Spending } from './budget.ts';
 
 /** Actions that involve only a node, and no frame, link or client. */
 export type NodeAction = Exclude<

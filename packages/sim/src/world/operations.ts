@@ -4,7 +4,7 @@
  */
 import type { Ref, Rename } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { HistoryEvent } from '../checking/history.js';
+import type { HistoryEvent } from '../checking/history.ts';
 
 /** A pending client operation. */
 export interface PendingOperation {

@@ -17,15 +17,15 @@ import {
 } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
 import { type Appended, MemoryDisk } from '@dsys/wal';
-import { type DiskFault, harmDisk } from '../faults/disk-faults.js';
-import { garbled } from '../faults/garble.js';
-import { firstUsAt, localMs } from '../faults/skew.js';
-import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.js';
-import type { System } from '../system.js';
-import type { WorldGuard } from './guard.js';
-import { type Machine, noMachine } from './machine.js';
-import { PeerList, type PeerListOwner } from './peer-list.js';
-import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.js';
+import { type DiskFault, harmDisk } from '../faults/disk-faults.ts';
+import { garbled } from '../faults/garble.ts';
+import { firstUsAt, localMs } from '../faults/skew.ts';
+import type { PendingWork, ScheduledNode } from '../scheduler/scheduled.ts';
+import type { System } from '../system.ts';
+import type { WorldGuard } from './guard.ts';
+import { type Machine, noMachine } from './machine.ts';
+import { PeerList, type PeerListOwner } from './peer-list.ts';
+import { doJob, jobText, type SnapshotJob } from './snapshot-jobs.ts';
 
 /** The synchronous callbacks through which a node reaches its {@link World}. */
 export interface NodeCallbacks<V extends ProtocolTypes> {

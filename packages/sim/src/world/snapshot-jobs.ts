@@ -1,7 +1,7 @@
 /** Snapshot I/O of a simulated node. Tasks complete one at a time. */
 import type { Executor, ProtocolTypes, WriteSnapshot } from '@dsys/core';
 import type { MemoryDisk } from '@dsys/wal';
-import { digestOf } from '../runs/digest.js';
+import { digestOf } from '../runs/digest.ts';
 
 /** A pending snapshot task. */
 export type SnapshotJob =

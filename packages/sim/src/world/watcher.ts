@@ -1,7 +1,7 @@
 import type { Input, Output, ProtocolTypes } from '@dsys/core';
-import type { Frame } from './network.js';
-import type { PendingOperation } from './operations.js';
-import type { SimNode } from './sim-node.js';
+import type { Frame } from './network.ts';
+import type { PendingOperation } from './operations.ts';
+import type { SimNode } from './sim-node.ts';
 
 /** Callbacks that notify a scheduler of events, so that it does not have to enumerate the enabled actions. */
 export interface Watcher<V extends ProtocolTypes> {

@@ -1,11 +1,11 @@
 /** Five small protocols, each in a correct and a buggy version, and their simulation options. */
-import type { SimulateOptions, System } from '../../src/index.js';
-import { lock, lockByClock } from './lock.js';
-import { paxos, paxosWithoutPromise } from './paxos.js';
-import type { PlainWords } from './plain.js';
-import { primaryBackup, primaryBackupHasty } from './primary-backup.js';
-import { register, registerWithoutOverlap } from './register.js';
-import { twoPhase, twoPhaseForgetful } from './two-phase.js';
+import type { SimulateOptions, System } from '../../src/index.ts';
+import { lock, lockByClock } from './lock.ts';
+import { paxos, paxosWithoutPromise } from './paxos.ts';
+import type { PlainWords } from './plain.ts';
+import { primaryBackup, primaryBackupHasty } from './primary-backup.ts';
+import { register, registerWithoutOverlap } from './register.ts';
+import { twoPhase, twoPhaseForgetful } from './two-phase.ts';
 
 export const RIGHT: readonly System<PlainWords>[] = [lock, primaryBackup, paxos, register, twoPhase];
 export const BROKEN: readonly System<PlainWords>[] = [

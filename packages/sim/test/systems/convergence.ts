@@ -1,8 +1,8 @@
 /**
  * Liveness checks for the small protocols. They hold some time after faults stop, while clients keep sending requests.
  */
-import type { System, World } from '../../src/index.js';
-import type { PlainWords } from './plain.js';
+import type { System, World } from '../../src/index.ts';
+import type { PlainWords } from './plain.ts';
 
 /** Number of concurrent clients, which bounds the operations in flight. */
 const CLIENTS = 8;

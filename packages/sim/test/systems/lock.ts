@@ -1,6 +1,6 @@
 /** A lease lock. The holder writes to a store, and an older holder's write must never follow a newer holder's. */
-import type { Monitor, System } from '../../src/index.js';
-import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
+import type { Monitor, System } from '../../src/index.ts';
+import { type Effect, type Plain, type PlainWords, systemOf } from './plain.ts';
 
 const LEASE_MS = 50;
 /** Time after which a writer without a response gives up. */

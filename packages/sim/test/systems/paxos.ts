@@ -1,6 +1,6 @@
 /** Single-decree Paxos in which every node is a proposer, an acceptor and a learner (Paxos Made Simple §2.2). */
-import type { Monitor, System } from '../../src/index.js';
-import { type Effect, type Plain, type PlainWords, systemOf } from './plain.js';
+import type { Monitor, System } from '../../src/index.ts';
+import { type Effect, type Plain, type PlainWords, systemOf } from './plain.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const RETRY_MS = 100;

@@ -2,8 +2,8 @@
  * Primary-backup replication. The primary orders writes, and the backup serves reads. A write completes when both have
  * persisted it.
  */
-import type { System } from '../../src/index.js';
-import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.js';
+import type { System } from '../../src/index.ts';
+import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.ts';
 
 const RESEND_MS = 100;
 

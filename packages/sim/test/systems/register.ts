@@ -2,8 +2,8 @@
  * A quorum register on three nodes. A write reads the latest version from a majority and stores the next version on W
  * nodes. A read queries R nodes. The coordinator counts toward each quorum.
  */
-import type { System } from '../../src/index.js';
-import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.js';
+import type { System } from '../../src/index.ts';
+import { type Effect, nothingOlder, type Plain, type PlainWords, systemOf } from './plain.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const W = 2;

@@ -1,2 +1,2 @@
 /** Two-phase commit. It is shared with the examples and the documentation site. */
-export * from '../../../../examples/testing/two-phase-commit/two-phase.js';
+export * from '../../../../examples/testing/two-phase-commit/two-phase.ts';

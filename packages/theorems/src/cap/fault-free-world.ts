@@ -13,7 +13,7 @@ import {
   type TimedAction,
   World,
 } from '@dsys/sim';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 const STEP_US = 100;
 

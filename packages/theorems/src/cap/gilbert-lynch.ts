@@ -12,9 +12,9 @@ import { same } from '@dsys/check';
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { ProtocolTypes } from '@dsys/core';
 import type { Run, System } from '@dsys/sim';
-import { TheoremsError } from '../errors.js';
-import { checkFunction } from '../state-space/configuration-graph.js';
-import { type ClientResponse, FaultFreeWorld } from './fault-free-world.js';
+import { TheoremsError } from '../errors.ts';
+import { checkFunction } from '../state-space/configuration-graph.ts';
+import { type ClientResponse, FaultFreeWorld } from './fault-free-world.ts';
 
 const OPTION_NAMES: OptionNames<GilbertLynchOptions<unknown>> = {
   write: true,

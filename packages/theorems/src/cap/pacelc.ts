@@ -4,7 +4,7 @@
  */
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { below, type ProtocolTypes, seededRandom } from '@dsys/core';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 import {
   Clients,
   type Settings,
@@ -13,7 +13,7 @@ import {
   type StoreScenarioOptions,
   type StoreTrial,
   settingsOf,
-} from './store-scenario.js';
+} from './store-scenario.ts';
 
 const OPTION_NAMES: OptionNames<ClassifyOptions> = {
   side: true,

@@ -3,9 +3,9 @@ import { type HistoryEvent, linearizable, register } from '@dsys/check';
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { type ProtocolTypes, type Random, seededRandom } from '@dsys/core';
 import type { System } from '@dsys/sim';
-import { checkFunction } from '../state-space/configuration-graph.js';
-import { hintIn } from './gilbert-lynch.js';
-import { type ClientResponse, TimedWorld } from './timed-world.js';
+import { checkFunction } from '../state-space/configuration-graph.ts';
+import { hintIn } from './gilbert-lynch.ts';
+import { type ClientResponse, TimedWorld } from './timed-world.ts';
 
 const OPTION_NAMES: OptionNames<StoreScenarioOptions> = {
   delayMs: true,

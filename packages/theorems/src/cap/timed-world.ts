@@ -6,7 +6,7 @@
  */
 import { between, type ProtocolTypes, type Random } from '@dsys/core';
 import { describeInvariant, named, type SimNode, type System, type Watcher, World } from '@dsys/sim';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 /** A response: its outcome and value according to the workload, and the protocol's raw `answer`. */
 export interface ClientResponse {

@@ -3,7 +3,7 @@
  * forever.
  */
 import { outOfRange, requireOptions, resolveOptions, unreachable } from '@dsys/codec';
-import { checkFunction } from '../state-space/configuration-graph.js';
+import { checkFunction } from '../state-space/configuration-graph.ts';
 
 /** A restriction on the scheduler that a protocol may rely on. */
 export type Assumption =

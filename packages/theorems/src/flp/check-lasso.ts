@@ -4,12 +4,12 @@
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
 import { type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { Limits } from '../state-space/configuration-graph.js';
-import { initialOf } from '../state-space/initial-configuration.js';
-import { checkedSystem } from '../state-space/validation.js';
-import { allowed, checkAssumption, type Leader, type Pause } from './assumptions.js';
-import type { Lasso } from './lasso.js';
-import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
+import type { Limits } from '../state-space/configuration-graph.ts';
+import { initialOf } from '../state-space/initial-configuration.ts';
+import { checkedSystem } from '../state-space/validation.ts';
+import { allowed, checkAssumption, type Leader, type Pause } from './assumptions.ts';
+import type { Lasso } from './lasso.ts';
+import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.ts';
 
 // Includes the search limits, so that callers can pass the same options object to `lasso` and `checkLasso`.
 const OPTION_NAMES: OptionNames<CheckLassoOptions<unknown> & Limits> = {

@@ -11,10 +11,10 @@ import {
   type Trace,
   tooManyStates,
   traceTo,
-} from '../state-space/configuration-graph.js';
-import { checkedSystem } from '../state-space/validation.js';
-import { type Decision, valuesIn } from './decisions.js';
-import { type Lasso, lasso } from './lasso.js';
+} from '../state-space/configuration-graph.ts';
+import { checkedSystem } from '../state-space/validation.ts';
+import { type Decision, valuesIn } from './decisions.ts';
+import { type Lasso, lasso } from './lasso.ts';
 
 /** The state fields that {@link checkConsensus} reads. Each list has one item per process. */
 export interface Consensus {

@@ -1,5 +1,5 @@
 import { wrongType } from '@dsys/codec';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 /** A value that processes decide. */
 export type Decision = string | number | boolean;

@@ -1,7 +1,7 @@
 /** Three protocols for three processes, of which one may crash. Each violates exactly one property of consensus. */
 import type { TransitionSystem } from '@dsys/check';
 import { outOfRange } from '@dsys/codec';
-import type { Consensus } from './consensus.js';
+import type { Consensus } from './consensus.ts';
 
 type Bit = 0 | 1;
 

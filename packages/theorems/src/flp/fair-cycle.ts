@@ -4,7 +4,7 @@
  *     owed: a, b ──x──► a, b ──a──► b ──y──► b ──b──► none owed and the same state: a fair cycle
  */
 import type { Transition } from '@dsys/check';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 /** A system restricted to allowed steps that lead to undecided states. */
 export interface Undecided<S> {

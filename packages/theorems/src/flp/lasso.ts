@@ -10,7 +10,7 @@
  */
 import type { Transition, TransitionSystem } from '@dsys/check';
 import { type OptionNames, resolveOptions } from '@dsys/codec';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 import {
   type Configurations,
   configurationsOf,
@@ -18,20 +18,20 @@ import {
   limitsOf,
   tooManyStates,
   traceTo,
-} from '../state-space/configuration-graph.js';
+} from '../state-space/configuration-graph.ts';
 import {
   expectedRun,
   isLoop,
   longestRun,
   type Steps,
   stronglyConnectedComponents,
-} from '../state-space/graph-algorithms.js';
-import { initialOf } from '../state-space/initial-configuration.js';
-import { checkedSystem, listOf } from '../state-space/validation.js';
-import { type Assumption, allowed, checkAssumption } from './assumptions.js';
-import { checkLasso } from './check-lasso.js';
-import { fairCycle, type Undecided } from './fair-cycle.js';
-import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.js';
+} from '../state-space/graph-algorithms.ts';
+import { initialOf } from '../state-space/initial-configuration.ts';
+import { checkedSystem, listOf } from '../state-space/validation.ts';
+import { type Assumption, allowed, checkAssumption } from './assumptions.ts';
+import { checkLasso } from './check-lasso.ts';
+import { fairCycle, type Undecided } from './fair-cycle.ts';
+import { checkRules, isDecided, owedIn, type Rules, textBy } from './rules.ts';
 
 const OPTION_NAMES: OptionNames<LassoOptions<unknown>> = {
   decided: true,

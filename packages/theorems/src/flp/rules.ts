@@ -1,10 +1,10 @@
 /** Decisions, state equivalence and fairness. */
 import type { TransitionSystem } from '@dsys/check';
 import { wrongType } from '@dsys/codec';
-import { checkFunction } from '../state-space/configuration-graph.js';
-import { listOf } from '../state-space/validation.js';
-import { type Assumption, allowed } from './assumptions.js';
-import { type Decided, valuesIn } from './decisions.js';
+import { checkFunction } from '../state-space/configuration-graph.ts';
+import { listOf } from '../state-space/validation.ts';
+import { type Assumption, allowed } from './assumptions.ts';
+import { type Decided, valuesIn } from './decisions.ts';
 
 /** The options that {@link lasso} and {@link checkLasso} share. */
 export interface Rules<S> {

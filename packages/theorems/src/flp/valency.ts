@@ -11,7 +11,7 @@
  */
 import type { TransitionSystem } from '@dsys/check';
 import { type OptionNames, resolveOptions, wrongType } from '@dsys/codec';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 import {
   type Configurations,
   checkFunction,
@@ -20,9 +20,9 @@ import {
   limitsOf,
   tooManyStates,
   traceTo,
-} from '../state-space/configuration-graph.js';
-import { checkedSystem } from '../state-space/validation.js';
-import { Ballot, type Decided, type Decision } from './decisions.js';
+} from '../state-space/configuration-graph.ts';
+import { checkedSystem } from '../state-space/validation.ts';
+import { Ballot, type Decided, type Decision } from './decisions.ts';
 
 const OPTION_NAMES: OptionNames<ValencyOptions<unknown>> = { decided: true, maxStates: true, signal: true };
 

@@ -4,7 +4,7 @@
 import { StateSpace, type TransitionSystem } from '@dsys/check';
 import { outOfRange, wrongType } from '@dsys/codec';
 import { describeInvariant } from '@dsys/sim';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 /** The limits of a search. */
 export interface Limits {

@@ -6,7 +6,7 @@ import { type TransitionSystem, worldSystem } from '@dsys/check';
 import { isMap, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import type { CoreOf, Input, Protocol, ProtocolTypes } from '@dsys/core';
 import { type SimAction, type System, World } from '@dsys/sim';
-import { checkFunction } from './configuration-graph.js';
+import { checkFunction } from './configuration-graph.ts';
 
 const OPTION_NAMES: OptionNames<CoreSystemOptions<ProtocolTypes>> = {
   nodes: true,

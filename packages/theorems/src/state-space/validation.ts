@@ -4,7 +4,7 @@
  */
 import { type Transition, type TransitionSystem, textOf } from '@dsys/check';
 import { builtInClassOf, mustBe, outOfRange, wrongType } from '@dsys/codec';
-import { TheoremsError } from '../errors.js';
+import { TheoremsError } from '../errors.ts';
 
 /** Maximum number of items read from an iterator of states or steps. */
 const MAX_LIST_LENGTH = 100_000;

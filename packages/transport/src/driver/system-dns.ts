@@ -1,7 +1,7 @@
 /** The resolver that all outgoing connections share, because they share libuv's thread pool. */
-import { DnsResolver, type OnAddresses } from '../dns-resolver.js';
-import { builtin } from './node-modules.js';
-import { thisMachine } from './this-machine.js';
+import { DnsResolver, type OnAddresses } from '../dns-resolver.ts';
+import { builtin } from './node-modules.ts';
+import { thisMachine } from './this-machine.ts';
 
 /** A client may be unable to check who answers, so it prefers a slow lookup to addresses that are older than this. */
 const MAX_ADDRESS_AGE_MS = 30_000;

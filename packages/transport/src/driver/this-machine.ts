@@ -1,4 +1,4 @@
-import type { Machine } from '../piped/machine.js';
+import type { Machine } from '../piped/machine.ts';
 
 // Every runtime has these, but the portable entry point is compiled without the types of any.
 declare const performance: { now(): number };

@@ -1,12 +1,12 @@
 import { assert, type OptionNames, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import type { DropReason, WatchedTransport } from '../events.js';
-import type { Flushable } from '../flush.js';
-import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from '../limits.js';
-import { checkNodeId } from '../node-id.js';
-import { checkOptionNames, LIMIT_NAMES } from '../options.js';
-import type { Lane, NodeId } from '../transport.js';
-import { Fifo } from './queue.js';
-import { type Host, type Link, MemoryTransport } from './transport.js';
+import type { DropReason, WatchedTransport } from '../events.ts';
+import type { Flushable } from '../flush.ts';
+import { checkedLimits, type Limits, optionsOrIndex, type TransportLimits } from '../limits.ts';
+import { checkNodeId } from '../node-id.ts';
+import { checkOptionNames, LIMIT_NAMES } from '../options.ts';
+import type { Lane, NodeId } from '../transport.ts';
+import { Fifo } from './queue.ts';
+import { type Host, type Link, MemoryTransport } from './transport.ts';
 
 /** Options of {@link memoryNetwork}. The limits are the defaults for all nodes. */
 export interface MemoryNetworkOptions extends TransportLimits {

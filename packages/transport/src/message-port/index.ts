@@ -4,11 +4,11 @@
  *
  * @module
  */
-export { PIPE_REASONS, type PipeReason } from '../piped/reason.js';
-export type { PortLike } from './port.js';
+export { PIPE_REASONS, type PipeReason } from '../piped/reason.ts';
+export type { PortLike } from './port.ts';
 export {
   type ConnectOptions,
   type MessagePortOptions,
   type MessagePortTransport,
   openMessagePorts,
-} from './transport.js';
+} from './transport.ts';

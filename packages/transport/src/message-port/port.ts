@@ -1,4 +1,4 @@
-import type { Link, Pipe } from '../piped/link.js';
+import type { Link, Pipe } from '../piped/link.ts';
 
 /**
  * One end of a message channel: a `MessagePort` (browser, Node.js, Deno or Bun), a browser `Worker`, or `self` inside a

@@ -4,8 +4,8 @@
  * in https://nats-io.github.io/nats.js/core/interfaces/ConnectionOptions.html). That is too slow when another broker
  * may be available.
  */
-import type { Machine } from '../piped/machine.js';
-import type { NatsConnectionLike } from './connection.js';
+import type { Machine } from '../piped/machine.ts';
+import type { NatsConnectionLike } from './connection.ts';
 
 /**
  * Number of checks per `idleTimeoutMs`. Counting checks instead of elapsed time lets the broker's response be read

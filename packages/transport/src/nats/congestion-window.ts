@@ -4,8 +4,8 @@
  *
  * The window never falls below one fragment. Only prompt acknowledgements widen it again, so an idle link keeps its size.
  */
-import type { SendWindow } from '../piped/link.js';
-import { FRAGMENT_BYTES } from '../piped/reassembly.js';
+import type { SendWindow } from '../piped/link.ts';
+import { FRAGMENT_BYTES } from '../piped/reassembly.ts';
 
 export class CongestionWindow implements SendWindow {
   bytes: number = FRAGMENT_BYTES;

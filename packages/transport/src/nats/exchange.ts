@@ -5,13 +5,13 @@
  *     n1 ── dial: message 0 of a new connection ──► n2      the dialer chooses the connection ID
  *     n1 ◄── message 0, 1, … ────────────────────── n2      a gap or an unknown connection ID closes both ends
  */
-import type { Hub } from '../piped/hub.js';
-import type { Link, LinkOptions, Pipe } from '../piped/link.js';
-import { encodeGoodbye, isGoodbye } from '../piped/wire.js';
-import type { NodeId } from '../transport.js';
-import { CongestionWindow } from './congestion-window.js';
-import { HEAD_BYTES, RESET_SEQUENCE, readHead, wrap } from './envelope.js';
-import type { Subjects } from './subject.js';
+import type { Hub } from '../piped/hub.ts';
+import type { Link, LinkOptions, Pipe } from '../piped/link.ts';
+import { encodeGoodbye, isGoodbye } from '../piped/wire.ts';
+import type { NodeId } from '../transport.ts';
+import { CongestionWindow } from './congestion-window.ts';
+import { HEAD_BYTES, RESET_SEQUENCE, readHead, wrap } from './envelope.ts';
+import type { Subjects } from './subject.ts';
 
 interface VirtualConnection {
   readonly peer: NodeId;

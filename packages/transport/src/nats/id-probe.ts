@@ -6,9 +6,9 @@
  * any release answers that with a reset, and is not otherwise affected. If two transports probe at the same time, the
  * lower connection ID wins.
  */
-import type { Machine } from '../piped/machine.js';
-import { encodeBatch, encodeGoodbye } from '../piped/wire.js';
-import { RESET_SEQUENCE, readHead, wrap } from './envelope.js';
+import type { Machine } from '../piped/machine.ts';
+import { encodeBatch, encodeGoodbye } from '../piped/wire.ts';
+import { RESET_SEQUENCE, readHead, wrap } from './envelope.ts';
 
 /** While the ID is taken, the probe is repeated at this interval. */
 const REPEAT_MS = 500;

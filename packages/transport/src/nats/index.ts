@@ -3,8 +3,8 @@
  *
  * @module
  */
-export { PIPE_REASONS, type PipeReason } from '../piped/reason.js';
-export type { NatsConnectionLike, NatsSubscribeOptions, NatsSubscriptionLike } from './connection.js';
-export { openNats } from './open.js';
-export type { NatsOptions } from './options.js';
-export type { NatsTransport } from './transport.js';
+export { PIPE_REASONS, type PipeReason } from '../piped/reason.ts';
+export type { NatsConnectionLike, NatsSubscribeOptions, NatsSubscriptionLike } from './connection.ts';
+export { openNats } from './open.ts';
+export type { NatsOptions } from './options.ts';
+export type { NatsTransport } from './transport.ts';

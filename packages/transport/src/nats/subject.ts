@@ -8,7 +8,7 @@
  * `dsys.default.*.n1` and subscribe to `dsys.default.n1.*`, and to nothing else, can act only as n1.
  */
 import { outOfRange } from '@dsys/codec';
-import type { NodeId } from '../transport.js';
+import type { NodeId } from '../transport.ts';
 
 const PLAIN = /^[A-Za-z0-9_-]$/;
 const PREFIX = /^[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)*$/;

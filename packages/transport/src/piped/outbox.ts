@@ -1,9 +1,9 @@
 /** The sending half of a link: a queue per lane, their encoding as batches and fragments, and the messages in flight. */
-import { FrameQueue } from '../frame-queue.js';
-import type { Limits } from '../limits.js';
-import type { Lane } from '../transport.js';
-import { FRAGMENT_BYTES } from './reassembly.js';
-import { encodeBatch, encodeFragment, type LanedFrame } from './wire.js';
+import { FrameQueue } from '../frame-queue.ts';
+import type { Limits } from '../limits.ts';
+import type { Lane } from '../transport.ts';
+import { FRAGMENT_BYTES } from './reassembly.ts';
+import { encodeBatch, encodeFragment, type LanedFrame } from './wire.ts';
 
 /**
  * Maximum batch size. A larger frame is sent alone. Frames are views into their batch, so this also bounds the memory

@@ -3,8 +3,8 @@
  * frame in one message would look like silence on a slow link.
  */
 import { type ByteReader, joinBytes, readFixedBytes, readVarint } from '@dsys/codec';
-import type { Lane } from '../transport.js';
-import type { LanedFrame } from './wire.js';
+import type { Lane } from '../transport.ts';
+import type { LanedFrame } from './wire.ts';
 
 /** Size of every fragment of a frame but the last. It is part of the wire format. */
 export const FRAGMENT_BYTES: number = 64 * 1024;

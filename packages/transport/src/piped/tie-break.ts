@@ -2,10 +2,10 @@
  * Chooses between two links to the same node. Both sides must choose the same link, or each would close the one that
  * the other keeps.
  */
-import type { Sessions } from '../duplicate-id.js';
-import type { NodeId } from '../transport.js';
-import type { Link } from './link.js';
-import type { PipeHello } from './wire.js';
+import type { Sessions } from '../duplicate-id.ts';
+import type { NodeId } from '../transport.ts';
+import type { Link } from './link.ts';
+import type { PipeHello } from './wire.ts';
 
 export interface TieBreak {
   readonly self: NodeId;

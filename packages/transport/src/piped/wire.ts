@@ -25,10 +25,10 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { LARGEST_FRAME_BYTES } from '../limits.js';
-import { MAX_ID_BYTES } from '../node-id.js';
-import type { Lane, NodeId } from '../transport.js';
-import { PIPE_REASONS, type PipeReason } from './reason.js';
+import { LARGEST_FRAME_BYTES } from '../limits.ts';
+import { MAX_ID_BYTES } from '../node-id.ts';
+import type { Lane, NodeId } from '../transport.ts';
+import { PIPE_REASONS, type PipeReason } from './reason.ts';
 
 const MAGIC = /* @__PURE__ */ Uint8Array.of(0x64, 0x73, 0x79, 0x73); // "dsys"
 const HELLO = 1;

@@ -15,7 +15,7 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from './failure.js';
+import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from './failure.ts';
 
 /** Maximum size of the header before a body. */
 export const CALL_HEAD_BYTES: number = 1 + 8 + 8;

@@ -1,5 +1,5 @@
-import type { NodeId } from '../transport.js';
-import { CallError } from './failure.js';
+import type { NodeId } from '../transport.ts';
+import { CallError } from './failure.ts';
 
 interface OpenCall {
   readonly to: NodeId;

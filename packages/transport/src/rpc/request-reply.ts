@@ -9,13 +9,13 @@ import {
   resolveOptions,
   wrongType,
 } from '@dsys/codec';
-import type { WatchedTransport } from '../events.js';
-import { checkOptionNames } from '../options.js';
-import { checkCallback, checkTransport, checkWatch } from '../receiver.js';
-import type { Lane, NodeId, Transport } from '../transport.js';
-import { CallError, reasonOf } from './failure.js';
-import { CALL_HEAD_BYTES, type CallId, type CallMessage, decodeCall, encodeCall, frameWriter } from './message.js';
-import { OpenCalls } from './open-calls.js';
+import type { WatchedTransport } from '../events.ts';
+import { checkOptionNames } from '../options.ts';
+import { checkCallback, checkTransport, checkWatch } from '../receiver.ts';
+import type { Lane, NodeId, Transport } from '../transport.ts';
+import { CallError, reasonOf } from './failure.ts';
+import { CALL_HEAD_BYTES, type CallId, type CallMessage, decodeCall, encodeCall, frameWriter } from './message.ts';
+import { OpenCalls } from './open-calls.ts';
 
 /** Context passed to a {@link RequestHandler}. */
 export interface RequestContext {

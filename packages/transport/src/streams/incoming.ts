@@ -1,4 +1,4 @@
-import { CallError } from '../rpc/failure.js';
+import { CallError } from '../rpc/failure.ts';
 
 /** Buffered chunks are coalesced up to this size, because a small chunk can retain many times its size in memory. */
 const JOINED_BYTES = 4096;

@@ -26,8 +26,8 @@ import {
   writeU8,
   writeVarint,
 } from '@dsys/codec';
-import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from '../rpc/failure.js';
-import type { CallId } from '../rpc/message.js';
+import { type CallErrorCode, MAX_REASON_BYTES, WIRE_CODES } from '../rpc/failure.ts';
+import type { CallId } from '../rpc/message.ts';
 
 /** Maximum size in bytes of a stream's head, which is application-defined metadata. */
 export const MAX_STREAM_HEAD_BYTES: number = 4096;

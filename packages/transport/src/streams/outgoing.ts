@@ -1,4 +1,4 @@
-import type { NodeId } from '../transport.js';
+import type { NodeId } from '../transport.ts';
 
 /** The sending end of a stream: its flow-control credit and its outcome. */
 export class Outgoing {

@@ -9,21 +9,21 @@ import {
   resolveOptions,
   wrongType,
 } from '@dsys/codec';
-import { eventSourceOf } from '../event-source.js';
-import type { WatchedTransport } from '../events.js';
-import { checkCallback, checkTransport, checkWatch } from '../receiver.js';
-import { CallError, reasonOf } from '../rpc/failure.js';
-import type { CallId } from '../rpc/message.js';
-import type { Lane, NodeId, Transport } from '../transport.js';
-import { Incoming } from './incoming.js';
+import { eventSourceOf } from '../event-source.ts';
+import type { WatchedTransport } from '../events.ts';
+import { checkCallback, checkTransport, checkWatch } from '../receiver.ts';
+import { CallError, reasonOf } from '../rpc/failure.ts';
+import type { CallId } from '../rpc/message.ts';
+import type { Lane, NodeId, Transport } from '../transport.ts';
+import { Incoming } from './incoming.ts';
 import {
   CHUNK_OVERHEAD_BYTES,
   decodeStreamMessage,
   encodeStreamMessage,
   MAX_STREAM_HEAD_BYTES,
   type StreamMessage,
-} from './message.js';
-import { Outgoing } from './outgoing.js';
+} from './message.ts';
+import { Outgoing } from './outgoing.ts';
 
 /** Context passed to a {@link StreamHandler}. */
 export interface StreamContext {

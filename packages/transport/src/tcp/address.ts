@@ -1,5 +1,5 @@
 import { maskAddress, outOfRange, wrongType } from '@dsys/codec';
-import { isLoopbackHost } from '../loopback.js';
+import { isLoopbackHost } from '../loopback.ts';
 
 /** The address at which a node listens or is reached. */
 export interface Address {

@@ -3,8 +3,8 @@
  * pending. At the limit of pending handshakes, the address with the most of them loses one, so a flood from one address
  * evicts only that address's connections.
  */
-import { handshakeToEvict } from '../eviction.js';
-import { addressGroup } from './address.js';
+import { handshakeToEvict } from '../eviction.ts';
+import { addressGroup } from './address.ts';
 
 export interface AdmissionLimits {
   /** Maximum number of open incoming sockets. */

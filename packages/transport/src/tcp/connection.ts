@@ -11,12 +11,12 @@
  * direction still counts as alive.
  */
 import type { Socket } from 'node:net';
-import type { FrameQueue } from '../frame-queue.js';
-import type { Machine } from '../piped/machine.js';
-import { FrameReader, type FrameSink, goodbye, goodbyeAck, heartbeat, LENGTH_BYTES, writeLength } from './frames.js';
-import type { Reason } from './reason.js';
-import { lingerThenDestroy } from './socket.js';
-import type { ConnectionIdentity } from './tie-break.js';
+import type { FrameQueue } from '../frame-queue.ts';
+import type { Machine } from '../piped/machine.ts';
+import { FrameReader, type FrameSink, goodbye, goodbyeAck, heartbeat, LENGTH_BYTES, writeLength } from './frames.ts';
+import type { Reason } from './reason.ts';
+import { lingerThenDestroy } from './socket.ts';
+import type { ConnectionIdentity } from './tie-break.ts';
 
 /**
  * Frames up to this size are copied into the write buffer, because three corked socket writes cost more than the copy.

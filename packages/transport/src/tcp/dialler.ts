@@ -9,15 +9,15 @@
  */
 import { isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { Backoff } from '../backoff.js';
-import { dnsDelayOf } from '../driver/system-dns.js';
-import type { Machine } from '../piped/machine.js';
-import type { Address } from './address.js';
-import { type AttemptsParts, abandon, connectToAny } from './happy-eyeballs.js';
-import { encodeHandshake, type Hello } from './hello.js';
-import type { Reason } from './reason.js';
-import { awaitHandshake } from './socket.js';
-import { type PeerCertificate, peerCertificateOf, type TlsPolicy } from './tls.js';
+import { Backoff } from '../backoff.ts';
+import { dnsDelayOf } from '../driver/system-dns.ts';
+import type { Machine } from '../piped/machine.ts';
+import type { Address } from './address.ts';
+import { type AttemptsParts, abandon, connectToAny } from './happy-eyeballs.ts';
+import { encodeHandshake, type Hello } from './hello.ts';
+import type { Reason } from './reason.ts';
+import { awaitHandshake } from './socket.ts';
+import { type PeerCertificate, peerCertificateOf, type TlsPolicy } from './tls.ts';
 
 /** A connection on which the peer has replied with a welcome. The socket is paused, and the recipient owns it. */
 export interface Welcome {

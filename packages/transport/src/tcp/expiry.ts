@@ -8,10 +8,10 @@ import {
   expiryText,
   notYetValidText,
   type Validity,
-} from '../driver/certificates/validity.js';
-import type { Machine } from '../piped/machine.js';
-import type { TransportStats } from '../stats.js';
-import type { NodeId } from '../transport.js';
+} from '../driver/certificates/validity.ts';
+import type { Machine } from '../piped/machine.ts';
+import type { TransportStats } from '../stats.ts';
+import type { NodeId } from '../transport.ts';
 
 /** Interval between checks while a certificate is not valid yet. The clock may be corrected at any time. */
 const EARLY_INTERVAL_MS = 1_000;

@@ -15,8 +15,8 @@
  * therefore copied out of large chunks in runs of up to 8 KiB, with one buffer per run. A frame retains at most four
  * times its size or 16 KiB, whichever is larger.
  */
-import type { Reason } from './reason.js';
-import { REASONS, reasonOf } from './reason.js';
+import type { Reason } from './reason.ts';
+import { REASONS, reasonOf } from './reason.ts';
 
 export const LENGTH_BYTES = 4;
 const FIRST_SIGNAL = 0xffff_ff00;

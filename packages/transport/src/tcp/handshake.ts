@@ -9,25 +9,25 @@
  * `docs/decisions/0013-tcp.md` has the bytes of the protocol, and its reasons.
  */
 import type { Socket } from 'node:net';
-import type { Validity } from '../driver/certificates/validity.js';
-import type { DuplicateIdDetector } from '../duplicate-id.js';
-import type { LinkActivity } from '../link-activity.js';
-import type { Machine } from '../piped/machine.js';
-import type { Lane, NodeId } from '../transport.js';
-import { formatAddress } from './address.js';
-import { Connection } from './connection.js';
-import { type DialFailure, Dialler, type Welcome } from './dialler.js';
-import { goodbye } from './frames.js';
-import { encodeHandshake, type Hello } from './hello.js';
-import type { Link } from './link.js';
-import type { Caller } from './listener.js';
-import type { Peer } from './peer.js';
-import type { Reason } from './reason.js';
-import type { Settings } from './settings.js';
-import { lingerThenDestroy } from './socket.js';
-import { type ConnectionIdentity, compareRuns, type ProcessRun } from './tie-break.js';
-import type { PeerCertificate, TlsPolicy } from './tls.js';
-import { validateHello } from './validate-handshake.js';
+import type { Validity } from '../driver/certificates/validity.ts';
+import type { DuplicateIdDetector } from '../duplicate-id.ts';
+import type { LinkActivity } from '../link-activity.ts';
+import type { Machine } from '../piped/machine.ts';
+import type { Lane, NodeId } from '../transport.ts';
+import { formatAddress } from './address.ts';
+import { Connection } from './connection.ts';
+import { type DialFailure, Dialler, type Welcome } from './dialler.ts';
+import { goodbye } from './frames.ts';
+import { encodeHandshake, type Hello } from './hello.ts';
+import type { Link } from './link.ts';
+import type { Caller } from './listener.ts';
+import type { Peer } from './peer.ts';
+import type { Reason } from './reason.ts';
+import type { Settings } from './settings.ts';
+import { lingerThenDestroy } from './socket.ts';
+import { type ConnectionIdentity, compareRuns, type ProcessRun } from './tie-break.ts';
+import type { PeerCertificate, TlsPolicy } from './tls.ts';
+import { validateHello } from './validate-handshake.ts';
 
 export interface HandshakesParts {
   readonly settings: Settings;

@@ -8,9 +8,9 @@
  * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that behavior, a peer 300 ms away is unreachable if a dead address follows its working one.
  */
 import { connect, isIP, type Socket } from 'node:net';
-import { systemResolver } from '../driver/system-dns.js';
-import type { Machine } from '../piped/machine.js';
-import type { Address } from './address.js';
+import { systemResolver } from '../driver/system-dns.ts';
+import type { Machine } from '../piped/machine.ts';
+import type { Address } from './address.ts';
 
 /** "Connection Attempt Delay" of RFC 8305 §8. */
 const ATTEMPT_DELAY_MS = 250;

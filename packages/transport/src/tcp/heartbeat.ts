@@ -1,4 +1,4 @@
-import type { Machine } from '../piped/machine.js';
+import type { Machine } from '../piped/machine.ts';
 
 export interface HeartbeatTimerParts {
   readonly idleTimeoutMs: number;

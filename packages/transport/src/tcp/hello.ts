@@ -21,8 +21,8 @@ import {
   writeU64Number,
   writeVarint,
 } from '@dsys/codec';
-import type { Lane, NodeId } from '../transport.js';
-import { codeOf, type Reason, reasonOf } from './reason.js';
+import type { Lane, NodeId } from '../transport.ts';
+import { codeOf, type Reason, reasonOf } from './reason.ts';
 
 const MAGIC = /* @__PURE__ */ Uint8Array.of(0x64, 0x73, 0x79, 0x73, 0x74, 0x63, 0x70, 0x0a); // "dsystcp\n"
 const FORMAT_VERSION = 1;

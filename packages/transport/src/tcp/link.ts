@@ -4,13 +4,13 @@
  * Frames are dropped while there is no connection, and queued frames are dropped when it closes. A peer that returns
  * after an hour therefore does not receive an hour of stale messages.
  */
-import type { DropReason } from '../events.js';
-import { FrameQueue } from '../frame-queue.js';
-import type { Limits } from '../limits.js';
-import type { Lane, NodeId, SendResult } from '../transport.js';
-import type { CloseReason, Connection, ConnectionParts } from './connection.js';
-import type { Dialler } from './dialler.js';
-import { breakTie, type ConnectionIdentity, type ProcessRun } from './tie-break.js';
+import type { DropReason } from '../events.ts';
+import { FrameQueue } from '../frame-queue.ts';
+import type { Limits } from '../limits.ts';
+import type { Lane, NodeId, SendResult } from '../transport.ts';
+import type { CloseReason, Connection, ConnectionParts } from './connection.ts';
+import type { Dialler } from './dialler.ts';
+import { breakTie, type ConnectionIdentity, type ProcessRun } from './tie-break.ts';
 
 export interface LinkParts {
   readonly self: NodeId;

@@ -1,11 +1,11 @@
 import { wrongType } from '@dsys/codec';
-import { thisMachine } from '../driver/this-machine.js';
-import type { Machine } from '../piped/machine.js';
-import { parseAddress, requireLoopback } from './address.js';
-import { TcpTransportImpl } from './context.js';
-import { settingsOf, type TcpOptions } from './settings.js';
-import type { TcpTransport } from './tcp-transport.js';
-import { TlsSide } from './tls.js';
+import { thisMachine } from '../driver/this-machine.ts';
+import type { Machine } from '../piped/machine.ts';
+import { parseAddress, requireLoopback } from './address.ts';
+import { TcpTransportImpl } from './context.ts';
+import { settingsOf, type TcpOptions } from './settings.ts';
+import type { TcpTransport } from './tcp-transport.ts';
+import { TlsSide } from './tls.ts';
 
 /**
  * Opens a TCP transport. It listens, dials its peers, and reconnects with exponential backoff. The promise resolves

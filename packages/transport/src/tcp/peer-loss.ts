@@ -3,11 +3,11 @@
  * connection alone is no evidence, because a firewall or a proxy can reset the connections of a healthy peer.
  */
 import { wrongType } from '@dsys/codec';
-import type { Machine } from '../piped/machine.js';
-import type { NodeId } from '../transport.js';
-import type { DialFailure } from './dialler.js';
-import type { Peer } from './peer.js';
-import type { Reason } from './reason.js';
+import type { Machine } from '../piped/machine.ts';
+import type { NodeId } from '../transport.ts';
+import type { DialFailure } from './dialler.ts';
+import type { Peer } from './peer.ts';
+import type { Reason } from './reason.ts';
 
 /** Delay of the first dial after a disconnect. A dying process may close its listening socket after its connections. */
 const PROBE_DELAY_MS = 5;

@@ -1,9 +1,9 @@
-import { Sessions } from '../duplicate-id.js';
-import type { Reachability } from '../reachability.js';
-import type { Lane, NodeId } from '../transport.js';
-import type { Address } from './address.js';
-import type { Link } from './link.js';
-import { type ConnectionIdentity, compareRuns, type PeerIdentity, type ProcessRun } from './tie-break.js';
+import { Sessions } from '../duplicate-id.ts';
+import type { Reachability } from '../reachability.ts';
+import type { Lane, NodeId } from '../transport.ts';
+import type { Address } from './address.ts';
+import type { Link } from './link.ts';
+import { type ConnectionIdentity, compareRuns, type PeerIdentity, type ProcessRun } from './tie-break.ts';
 
 /** A remote node: its address, its two lanes, and the highest incarnation and boot count seen from it. */
 export class Peer {

@@ -9,11 +9,11 @@
 import { X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import { outOfRange } from '@dsys/codec';
-import { checkCredentials } from '../credentials.js';
-import { secureContextOf } from '../driver/certificates/secure-context.js';
-import { type Validity, validityOf } from '../driver/certificates/validity.js';
-import type { NodeId } from '../transport.js';
-import { clientOptionsOf, type PeerCertificate, serverOptionsOf, type TlsPolicy } from './tls.js';
+import { checkCredentials } from '../credentials.ts';
+import { secureContextOf } from '../driver/certificates/secure-context.ts';
+import { type Validity, validityOf } from '../driver/certificates/validity.ts';
+import type { NodeId } from '../transport.ts';
+import { clientOptionsOf, type PeerCertificate, serverOptionsOf, type TlsPolicy } from './tls.ts';
 
 /** Returns the ID to which an Ed25519 public key, in hexadecimal, is pinned. */
 export type Pins = (publicKey: string) => NodeId | undefined;

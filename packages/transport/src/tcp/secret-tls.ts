@@ -7,7 +7,7 @@
  */
 import { constants, hkdfSync } from 'node:crypto';
 import { type ConnectionOptions, createSecureContext, type TlsOptions as NodeTls, type TLSSocket } from 'node:tls';
-import type { TlsPolicy } from './tls.js';
+import type { TlsPolicy } from './tls.ts';
 
 /** OpenSSL ties a key from `pskCallback` to SHA-256. */
 const SUITE = { minVersion: 'TLSv1.3', ciphers: 'TLS_AES_128_GCM_SHA256' } as const;

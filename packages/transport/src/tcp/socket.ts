@@ -1,8 +1,8 @@
 /** Socket helpers for receiving the handshake and for closing gracefully. */
 import type { Socket } from 'node:net';
-import type { Machine } from '../piped/machine.js';
-import { type HandshakeMessage, HandshakeReader } from './hello.js';
-import type { Reason } from './reason.js';
+import type { Machine } from '../piped/machine.ts';
+import { type HandshakeMessage, HandshakeReader } from './hello.ts';
+import type { Reason } from './reason.ts';
 
 /** Time allowed for sending the final message, in milliseconds. */
 const LINGER_MS = 250;

@@ -1,7 +1,7 @@
-import type { WatchedTransport } from '../events.js';
-import type { Flushable } from '../flush.js';
-import type { NodeId } from '../transport.js';
-import type { Credentials } from './tls.js';
+import type { WatchedTransport } from '../events.ts';
+import type { Flushable } from '../flush.ts';
+import type { NodeId } from '../transport.ts';
+import type { Credentials } from './tls.ts';
 
 /** The state of one peer; see `TcpTransport.peers`. */
 export interface PeerStatus {

@@ -13,7 +13,7 @@
  *                       ╳                         n1 rejects n2's dial, even if it arrives late (1 < 2),
  *     n1 ◄──welcome 2─ ╱ ╲  ──refusal──► n2       so the connection that n1 dialed is kept.
  */
-import type { NodeId } from '../transport.js';
+import type { NodeId } from '../transport.ts';
 
 /** The identity that the peer presented in the handshake. */
 export interface PeerIdentity {

@@ -12,12 +12,12 @@
 import { constants, X509Certificate } from 'node:crypto';
 import type { ConnectionOptions, TlsOptions as NodeTls, SecureContext, TLSSocket } from 'node:tls';
 import { outOfRange } from '@dsys/codec';
-import { checkCredentials, type PemCredentials } from '../credentials.js';
-import { OpenConnections } from '../driver/certificates/open-connections.js';
-import { CredentialReport } from '../driver/certificates/report.js';
-import { secureContextOf } from '../driver/certificates/secure-context.js';
-import { type Validity, validityOf } from '../driver/certificates/validity.js';
-import type { NodeId } from '../transport.js';
+import { checkCredentials, type PemCredentials } from '../credentials.ts';
+import { OpenConnections } from '../driver/certificates/open-connections.ts';
+import { CredentialReport } from '../driver/certificates/report.ts';
+import { secureContextOf } from '../driver/certificates/secure-context.ts';
+import { type Validity, validityOf } from '../driver/certificates/validity.ts';
+import type { NodeId } from '../transport.ts';
 
 /**
  * A node's certificate and key, and the certificate authorities (CAs) that it trusts. All are PEM, as text or bytes.

@@ -1,7 +1,7 @@
 /** Stateless validation of a hello or welcome. Both sides run it. */
-import type { NodeId } from '../transport.js';
-import type { Hello, ProtocolRange } from './hello.js';
-import type { Reason } from './reason.js';
+import type { NodeId } from '../transport.ts';
+import type { Hello, ProtocolRange } from './hello.ts';
+import type { Reason } from './reason.ts';
 
 /** The values to compare a hello with. */
 export interface Expectation {

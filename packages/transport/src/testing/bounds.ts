@@ -1,5 +1,5 @@
-import { fill, holds, inbox, numbered, resolves, sendWhenPossible, settle, until } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import { fill, holds, inbox, numbered, resolves, sendWhenPossible, settle, until } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 /** Conformance tests for bounded queues and lane independence. */
 export const boundCases: readonly CaseDraft[] = [

@@ -1,7 +1,7 @@
-import type { Flushable } from '../flush.js';
-import type { Transport } from '../transport.js';
-import { holds, inbox, numbered, resolves, sendWhenPossible, settle, type TransportHarness } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import type { Flushable } from '../flush.ts';
+import type { Transport } from '../transport.ts';
+import { holds, inbox, numbered, resolves, sendWhenPossible, settle, type TransportHarness } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 async function flush(
   harness: TransportHarness,

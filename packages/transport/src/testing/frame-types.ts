@@ -1,6 +1,6 @@
-import { holds, inbox, numbered, settle, until } from './harness.js';
-import { sent } from './lifecycle.js';
-import type { CaseDraft } from './suite.js';
+import { holds, inbox, numbered, settle, until } from './harness.ts';
+import { sent } from './lifecycle.ts';
+import type { CaseDraft } from './suite.ts';
 
 /** Conformance tests for the frames that untyped code can pass. */
 export const frameTypeCases: readonly CaseDraft[] = [

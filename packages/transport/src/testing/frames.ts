@@ -1,5 +1,5 @@
-import { describeFrame, holds, inbox, numbered, sendWhenPossible, settle, until } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import { describeFrame, holds, inbox, numbered, sendWhenPossible, settle, until } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 const LANES = ['control', 'bulk'] as const;
 

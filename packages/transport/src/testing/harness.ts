@@ -1,5 +1,5 @@
 import { BrandedError } from '@dsys/codec';
-import type { NodeId, SendResult, Transport } from '../transport.js';
+import type { NodeId, SendResult, Transport } from '../transport.ts';
 
 /**
  * A set of connected nodes for one conformance test. Tests open node `a` first and send only between `a` and the

@@ -1,5 +1,5 @@
-import { holds, inbox, numbered, settle, until } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import { holds, inbox, numbered, settle, until } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 /** Conformance tests for sender authentication and fencing. */
 export const identityCases: readonly CaseDraft[] = [

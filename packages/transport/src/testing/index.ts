@@ -3,5 +3,5 @@
  *
  * @module
  */
-export { ConformanceError, type HarnessAbility, type TransportHarness } from './harness.js';
-export { type TransportCapabilities, type TransportCase, type TransportUnderTest, transportCases } from './suite.js';
+export { ConformanceError, type HarnessAbility, type TransportHarness } from './harness.ts';
+export { type TransportCapabilities, type TransportCase, type TransportUnderTest, transportCases } from './suite.ts';

@@ -1,6 +1,6 @@
-import type { Lane, SendResult, Transport } from '../transport.js';
-import { holds, inbox, numbered, resolves, sendWhenPossible, settle, type TransportHarness, until } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import type { Lane, SendResult, Transport } from '../transport.ts';
+import { holds, inbox, numbered, resolves, sendWhenPossible, settle, type TransportHarness, until } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 const RESULTS: readonly SendResult[] = ['queued', 'full', 'unknown-peer', 'too-large', 'wrong-type', 'closed'];
 

@@ -1,13 +1,13 @@
 /** Assembles the conformance tests. Each test creates a separate harness, so the tests are independent. */
 import { wrongType } from '@dsys/codec';
-import { boundCases } from './bounds.js';
-import { connectionCases } from './connections.js';
-import { flushCases } from './flush.js';
-import { frameTypeCases } from './frame-types.js';
-import { frameCases } from './frames.js';
-import type { HarnessAbility, TransportHarness } from './harness.js';
-import { identityCases } from './identity.js';
-import { lifecycleCases } from './lifecycle.js';
+import { boundCases } from './bounds.ts';
+import { connectionCases } from './connections.ts';
+import { flushCases } from './flush.ts';
+import { frameTypeCases } from './frame-types.ts';
+import { frameCases } from './frames.ts';
+import type { HarnessAbility, TransportHarness } from './harness.ts';
+import { identityCases } from './identity.ts';
+import { lifecycleCases } from './lifecycle.ts';
 
 /** Optional guarantees that a transport can declare. */
 export interface TransportCapabilities {

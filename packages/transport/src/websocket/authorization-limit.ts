@@ -8,7 +8,7 @@
  *
  * After an outage, checks that are bound to fail still hold all slots. A few *probes* may therefore exceed a lowered limit.
  */
-import type { Machine } from '../piped/machine.js';
+import type { Machine } from '../piped/machine.ts';
 
 /** Late results never lower the limit below this, so a few slow tokens cannot block the other clients. */
 const MIN_LIMIT = 16;

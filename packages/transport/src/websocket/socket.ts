@@ -1,4 +1,4 @@
-import type { Link, Pipe } from '../piped/link.js';
+import type { Link, Pipe } from '../piped/link.ts';
 
 /** An event of a socket: a message with its bytes as `data`, or a close with its reason. */
 interface WebSocketEvent {

@@ -1,6 +1,6 @@
 /** Conformance harnesses for the in-memory network: manual delivery, which can stall a node, and microtask delivery. */
-import { memoryNetwork, multiplex, type Transport, type TransportLimits } from '../../src/index.js';
-import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.js';
+import { memoryNetwork, multiplex, type Transport, type TransportLimits } from '../../src/index.ts';
+import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.ts';
 
 export const LIMITS: Required<TransportLimits> = {
   maxFrameBytes: 300_000,

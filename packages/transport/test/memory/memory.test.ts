@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type MemoryNetwork, memoryNetwork, type WatchedTransport } from '../../src/index.js';
+import { type MemoryNetwork, memoryNetwork, type WatchedTransport } from '../../src/index.ts';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 const microtasks = async (): Promise<void> => {

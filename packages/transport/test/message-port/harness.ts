@@ -3,9 +3,9 @@
  * ports.
  */
 import { MessageChannel } from 'node:worker_threads';
-import { type MessagePortTransport, openMessagePorts, type PortLike } from '../../src/message-port/index.js';
-import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.js';
-import { LIMITS } from '../memory/harness.js';
+import { type MessagePortTransport, openMessagePorts, type PortLike } from '../../src/message-port/index.ts';
+import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.ts';
+import { LIMITS } from '../memory/harness.ts';
 
 export const MESSAGE_PORT: TransportCapabilities = {
   checksTypes: true,

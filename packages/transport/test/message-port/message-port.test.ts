@@ -1,8 +1,8 @@
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, test } from 'vitest';
-import { type MessagePortTransport, openMessagePorts, type PortLike } from '../../src/message-port/index.js';
-import { transportCases } from '../../src/testing/index.js';
-import { MESSAGE_PORT, messagePortHarness, moment } from './harness.js';
+import { type MessagePortTransport, openMessagePorts, type PortLike } from '../../src/message-port/index.ts';
+import { transportCases } from '../../src/testing/index.ts';
+import { MESSAGE_PORT, messagePortHarness, moment } from './harness.ts';
 
 const underTest = { capabilities: MESSAGE_PORT, makeHarness: messagePortHarness, able: messagePortHarness() };
 

@@ -1,6 +1,6 @@
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { openMessagePorts } from '../../src/message-port/index.js';
+import { openMessagePorts } from '../../src/message-port/index.ts';
 
 /** A thread that sends every frame back, as a user writes it. */
 const ECHO = `

@@ -1,6 +1,6 @@
 /** While a node has no usable connection, its warnings name the broker's latest error. */
 import { expect, test } from 'vitest';
-import { VirtualNetwork } from '../virtual-network.js';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 const OUTAGE = 'b is unreachable: there is no connection to the broker';
 const REFUSAL = new Error('Authorization Violation');

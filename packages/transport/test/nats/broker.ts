@@ -1,8 +1,8 @@
 /** An in-memory NATS broker with the features that the transport uses. It can drop messages and disconnect clients. */
 
-import { thisMachine } from '../../src/driver/this-machine.js';
-import type { NatsConnectionLike, NatsOptions, NatsSubscribeOptions, NatsTransport } from '../../src/nats/index.js';
-import { openNatsOn } from '../../src/nats/open.js';
+import { thisMachine } from '../../src/driver/this-machine.ts';
+import type { NatsConnectionLike, NatsOptions, NatsSubscribeOptions, NatsTransport } from '../../src/nats/index.ts';
+import { openNatsOn } from '../../src/nats/open.ts';
 
 /** `openNats` without its wait for a transport with the same ID. */
 export const openNats = (options: NatsOptions): Promise<NatsTransport> => openNatsOn(thisMachine, options);

@@ -1,7 +1,7 @@
 import { test } from 'vitest';
-import { transportCases } from '../../src/testing/index.js';
-import { MemoryBroker } from './broker.js';
-import { NATS, natsHarness } from './harness.js';
+import { transportCases } from '../../src/testing/index.ts';
+import { MemoryBroker } from './broker.ts';
+import { NATS, natsHarness } from './harness.ts';
 
 const makeHarness = (): ReturnType<typeof natsHarness> => natsHarness(() => new MemoryBroker());
 

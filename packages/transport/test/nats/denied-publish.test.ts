@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { VirtualNetwork } from '../virtual-network.js';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 const SUBJECT = 'dsys.default.b.a';
 const DENIAL = `b is unreachable: the broker denied a message to it. Allow this node's NATS user to publish to ${SUBJECT}`;

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { inbox, numbered } from '../../src/testing/harness.js';
-import { VirtualNetwork } from '../virtual-network.js';
+import { inbox, numbered } from '../../src/testing/harness.ts';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 const SUBJECT = 'dsys.default.a.*';
 const DENIAL = expect.stringMatching(/the broker denied .*Permissions Violation.* subscribe to dsys\.default\.a\.\*$/);

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import type { NatsTransport } from '../../src/nats/index.js';
-import { openNatsOn } from '../../src/nats/open.js';
-import { ManualMachine } from '../manual-harness.js';
-import { turns } from '../tcp/network.js';
-import { VirtualNetwork } from '../virtual-network.js';
-import { MemoryBroker } from './broker.js';
+import type { NatsTransport } from '../../src/nats/index.ts';
+import { openNatsOn } from '../../src/nats/open.ts';
+import { ManualMachine } from '../manual-harness.ts';
+import { turns } from '../tcp/network.ts';
+import { VirtualNetwork } from '../virtual-network.ts';
+import { MemoryBroker } from './broker.ts';
 
 async function passes(machine: ManualMachine, seconds: number): Promise<void> {
   for (let i = 0; i < seconds * 10; i++) {

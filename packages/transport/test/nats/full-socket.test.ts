@@ -1,6 +1,6 @@
 /** The NATS client cannot leave a frozen broker while its socket is full. */
 import { describe, expect, test, vi } from 'vitest';
-import { VirtualNetwork } from '../virtual-network.js';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 const STUCK = [{ detail: expect.stringMatching(/not responding.*unsent data.*Restart.*creates a new connection/) }];
 

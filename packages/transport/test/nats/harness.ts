@@ -1,9 +1,9 @@
 /** Conformance harness with one broker client per node. Messages to a stalled node are buffered in the broker. */
-import type { NatsTransport } from '../../src/nats/index.js';
-import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.js';
-import { LIMITS } from '../memory/harness.js';
-import { moment } from '../message-port/harness.js';
-import { type Broker, openNats } from './broker.js';
+import type { NatsTransport } from '../../src/nats/index.ts';
+import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.ts';
+import { LIMITS } from '../memory/harness.ts';
+import { moment } from '../message-port/harness.ts';
+import { type Broker, openNats } from './broker.ts';
 
 export const NATS: TransportCapabilities = {
   checksTypes: true,

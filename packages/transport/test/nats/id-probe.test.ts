@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Transport } from '../../src/index.js';
-import { inbox, numbered } from '../../src/testing/harness.js';
-import { VirtualNetwork } from '../virtual-network.js';
+import type { Transport } from '../../src/index.ts';
+import { inbox, numbered } from '../../src/testing/harness.ts';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 const isWaiting = (node: Transport): boolean => node.warnings!().some(({ kind }) => kind === 'claimed-twice');
 

@@ -4,11 +4,11 @@ import { describeWith } from '@dsys/machine-kit';
 import { NATS_SERVER, NatsServer } from '@dsys/machine-kit/nats';
 import { connect } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openNats } from '../../src/nats/index.js';
-import { transportCases } from '../../src/testing/index.js';
-import { until } from '../tcp/network.js';
-import { NATS, natsHarness } from './harness.js';
-import { guardedBy, ServedBroker } from './server.js';
+import { openNats } from '../../src/nats/index.ts';
+import { transportCases } from '../../src/testing/index.ts';
+import { until } from '../tcp/network.ts';
+import { NATS, natsHarness } from './harness.ts';
+import { guardedBy, ServedBroker } from './server.ts';
 
 describeWith([{ name: 'nats-server', aptPackage: 'nats-server', path: NATS_SERVER }], 'nats-server', () => {
   let open: NatsServer;

@@ -1,12 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { HEAD_BYTES, readHead, wrap } from '../../src/nats/envelope.js';
-import type { NatsConnectionLike, NatsOptions, NatsTransport } from '../../src/nats/index.js';
-import { openNatsOn } from '../../src/nats/open.js';
-import { idOf, tokenOf } from '../../src/nats/subject.js';
-import { ManualMachine } from '../manual-harness.js';
-import { until } from '../tcp/network.js';
-import { MemoryBroker, type MemoryClient, openNats } from './broker.js';
+import { HEAD_BYTES, readHead, wrap } from '../../src/nats/envelope.ts';
+import type { NatsConnectionLike, NatsOptions, NatsTransport } from '../../src/nats/index.ts';
+import { openNatsOn } from '../../src/nats/open.ts';
+import { idOf, tokenOf } from '../../src/nats/subject.ts';
+import { ManualMachine } from '../manual-harness.ts';
+import { until } from '../tcp/network.ts';
+import { MemoryBroker, type MemoryClient, openNats } from './broker.ts';
 
 const everybody = (...ids: string[]): Map<string, string> => new Map(ids.map((id) => [id, '']));
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { BrokerWatch, leaveBroker } from '../../src/nats/broker-watch.js';
-import type { NatsConnectionLike } from '../../src/nats/index.js';
-import { ManualMachine } from '../manual-harness.js';
-import { until } from '../tcp/network.js';
-import { MemoryBroker, openNats } from './broker.js';
+import { BrokerWatch, leaveBroker } from '../../src/nats/broker-watch.ts';
+import type { NatsConnectionLike } from '../../src/nats/index.ts';
+import { ManualMachine } from '../manual-harness.ts';
+import { until } from '../tcp/network.ts';
+import { MemoryBroker, openNats } from './broker.ts';
 
 const peers = new Map([
   ['a', ''],

@@ -1,8 +1,8 @@
 /** Connects clients to a real `nats-server`, each through a separate proxy. */
 import type { NatsServer } from '@dsys/machine-kit/nats';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
-import { Wire } from '../tcp/network.js';
-import type { Broker } from './broker.js';
+import { Wire } from '../tcp/network.ts';
+import type { Broker } from './broker.ts';
 
 /** Returns a server configuration with one user per node, restricted to that node's subjects. */
 export const guardedBy = (names: readonly string[]): string =>

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { WatchedTransport } from '../../src/index.js';
-import { CongestionWindow } from '../../src/nats/congestion-window.js';
-import { FRAGMENT_BYTES } from '../../src/piped/reassembly.js';
-import { decodeMessage, encodeFragment } from '../../src/piped/wire.js';
-import { inbox, numbered } from '../../src/testing/harness.js';
-import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.js';
-import { VirtualNetwork } from '../virtual-network.js';
+import type { WatchedTransport } from '../../src/index.ts';
+import { CongestionWindow } from '../../src/nats/congestion-window.ts';
+import { FRAGMENT_BYTES } from '../../src/piped/reassembly.ts';
+import { decodeMessage, encodeFragment } from '../../src/piped/wire.ts';
+import { inbox, numbered } from '../../src/testing/harness.ts';
+import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.ts';
+import { VirtualNetwork } from '../virtual-network.ts';
 
 /** 1 Mbit/s, in bytes per millisecond. */
 const MBIT = 125;

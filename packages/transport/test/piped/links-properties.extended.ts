@@ -3,8 +3,8 @@
  */
 import { Random } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
-import type { Hub } from '../../src/piped/hub.js';
-import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.js';
+import type { Hub } from '../../src/piped/hub.ts';
+import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.ts';
 
 const LANES = ['control', 'bulk'] as const;
 

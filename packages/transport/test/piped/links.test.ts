@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { HubOptions } from '../../src/piped/hub.js';
-import type { Machine } from '../../src/piped/machine.js';
-import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.js';
+import type { HubOptions } from '../../src/piped/hub.ts';
+import type { Machine } from '../../src/piped/machine.ts';
+import { ManualMachine, ManualPipe, manualHub } from '../manual-harness.ts';
 
 async function connected(options: Partial<HubOptions> = {}) {
   const machine = new ManualMachine();

@@ -6,7 +6,7 @@ import {
   type RequestHandler,
   type RequestReplyOptions,
   requestReply,
-} from '../../src/index.js';
+} from '../../src/index.ts';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 const bytes = (value: string): Uint8Array => new TextEncoder().encode(value);

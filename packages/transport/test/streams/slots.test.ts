@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { memoryNetwork, multiplex, streams, type Transport } from '../../src/index.js';
-import { turns } from '../tcp/network.js';
+import { memoryNetwork, multiplex, streams, type Transport } from '../../src/index.ts';
+import { turns } from '../tcp/network.ts';
 
 const { signal } = new AbortController();
 const BYTE = Uint8Array.of(1);

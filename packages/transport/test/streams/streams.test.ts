@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type CallError, memoryNetwork, type StreamHandler, type StreamsOptions, streams } from '../../src/index.js';
-import { Incoming } from '../../src/streams/incoming.js';
+import { type CallError, memoryNetwork, type StreamHandler, type StreamsOptions, streams } from '../../src/index.ts';
+import { Incoming } from '../../src/streams/incoming.ts';
 
 const never = new AbortController().signal;
 const LIMITS = { maxFrameBytes: 1000, maxQueueBytes: 5000, maxQueueFrames: 20 };

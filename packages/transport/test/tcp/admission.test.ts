@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { addressGroup, formatAddress, parseAddress } from '../../src/tcp/address.js';
-import { AdmissionControl, type Admitted } from '../../src/tcp/admission.js';
+import { addressGroup, formatAddress, parseAddress } from '../../src/tcp/address.ts';
+import { AdmissionControl, type Admitted } from '../../src/tcp/admission.ts';
 
 const limits = { maxConnections: 6, maxConnectionsPerAddress: 3, maxWaiting: 4 };
 

@@ -1,9 +1,9 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
-import { alternating, connectToAny } from '../../src/tcp/happy-eyeballs.js';
-import { ManualMachine } from '../manual-harness.js';
-import { isUp, Network, until } from './network.js';
+import { alternating, connectToAny } from '../../src/tcp/happy-eyeballs.ts';
+import { ManualMachine } from '../manual-harness.ts';
+import { isUp, Network, until } from './network.ts';
 
 /** A fake network in which each address connects or fails after a given delay. */
 function dial(answers: Readonly<Record<string, { connectsIn?: number; failsIn?: number }>>) {

@@ -1,6 +1,6 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { Network } from './network.js';
+import { Network } from './network.ts';
 
 /** The guard knows only the usual spellings of loopback. This one counts as remote, but stays on the machine. */
 const REMOTE = '::ffff:127.0.0.1';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { Network, turns, until } from './network.js';
-import { lonelyNode, reasonTold, said } from './unauthenticated.js';
+import { Network, turns, until } from './network.ts';
+import { lonelyNode, reasonTold, said } from './unauthenticated.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -2,9 +2,9 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { CredentialReport, checkCredentials } from '../../src/index.js';
-import type { Credentials } from '../../src/tcp/index.js';
-import { Port, PortRequester } from '../../src/tcp/port/index.js';
+import { CredentialReport, checkCredentials } from '../../src/index.ts';
+import type { Credentials } from '../../src/tcp/index.ts';
+import { Port, PortRequester } from '../../src/tcp/port/index.ts';
 
 const HOUR = 3_600_000;
 const EXPLICIT_CURVE = 'ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:explicit';

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '@dsys/codec/testing';
 import { expect, test } from 'vitest';
-import type { Lane } from '../../src/index.js';
-import type { TcpTransport } from '../../src/tcp/index.js';
-import { isUp, Network, until, type Wire } from './network.js';
+import type { Lane } from '../../src/index.ts';
+import type { TcpTransport } from '../../src/tcp/index.ts';
+import { isUp, Network, until, type Wire } from './network.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 const IDS = ['n1', 'n2', 'n3'];

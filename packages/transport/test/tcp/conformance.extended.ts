@@ -1,8 +1,8 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, describe, test } from 'vitest';
-import type { Credentials } from '../../src/tcp/index.js';
-import { transportCases } from '../../src/testing/index.js';
-import { MUTUAL_TLS, TCP, tcpHarness } from './harness.js';
+import type { Credentials } from '../../src/tcp/index.ts';
+import { transportCases } from '../../src/testing/index.ts';
+import { MUTUAL_TLS, TCP, tcpHarness } from './harness.ts';
 
 describe('tcp', () => {
   for (const { name, skipped, run } of transportCases({

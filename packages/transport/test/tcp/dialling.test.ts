@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { encodeHandshake, HandshakeReader, type Hello } from '../../src/tcp/hello.js';
-import { eventsOf, isUp, ManualClock, Network, turns, until } from './network.js';
+import { encodeHandshake, HandshakeReader, type Hello } from '../../src/tcp/hello.ts';
+import { eventsOf, isUp, ManualClock, Network, turns, until } from './network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

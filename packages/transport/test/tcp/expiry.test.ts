@@ -1,8 +1,8 @@
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { expiresSoon } from '../../src/driver/certificates/validity.js';
-import { CredentialReport, type TransportWarning } from '../../src/index.js';
-import { isUp, ManualClock, Network, until } from './network.js';
+import { expiresSoon } from '../../src/driver/certificates/validity.ts';
+import { CredentialReport, type TransportWarning } from '../../src/index.ts';
+import { isUp, ManualClock, Network, until } from './network.ts';
 
 const network = new Network();
 const DAY = 86_400_000;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { FrameReader, goodbye, heartbeat, writeLength } from '../../src/tcp/frames.js';
-import { fuzzFrames } from './fuzz.js';
+import { FrameReader, goodbye, heartbeat, writeLength } from '../../src/tcp/frames.ts';
+import { fuzzFrames } from './fuzz.ts';
 
 const MAX = 1000;
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fuzzFrames } from './fuzz.js';
+import { fuzzFrames } from './fuzz.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 

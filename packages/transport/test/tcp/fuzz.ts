@@ -1,5 +1,5 @@
 import { Random } from '@dsys/codec/testing';
-import { FrameReader, writeLength } from '../../src/tcp/frames.js';
+import { FrameReader, writeLength } from '../../src/tcp/frames.ts';
 
 const MAX_FRAME_BYTES = 5000;
 

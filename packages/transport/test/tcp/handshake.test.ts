@@ -8,9 +8,9 @@ import {
   type Hello,
   readHello,
   writeHello,
-} from '../../src/tcp/hello.js';
-import { codeOf, REASONS, reasonOf } from '../../src/tcp/reason.js';
-import { type Expectation, validateHello } from '../../src/tcp/validate-handshake.js';
+} from '../../src/tcp/hello.ts';
+import { codeOf, REASONS, reasonOf } from '../../src/tcp/reason.ts';
+import { type Expectation, validateHello } from '../../src/tcp/validate-handshake.ts';
 
 const hello: Hello = {
   protocol: { min: 1, max: 3 },

@@ -2,11 +2,11 @@
  * Conformance harness for TCP. Each node dials each other node through a separate proxy, which can be stalled or cut.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Transport } from '../../src/index.js';
-import type { Credentials, TcpOptions, TcpTransport } from '../../src/tcp/index.js';
-import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.js';
-import { openImpostor } from './impostor.js';
-import { eventsOf, isUp, Network, until, type Wire } from './network.js';
+import type { Transport } from '../../src/index.ts';
+import type { Credentials, TcpOptions, TcpTransport } from '../../src/tcp/index.ts';
+import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.ts';
+import { openImpostor } from './impostor.ts';
+import { eventsOf, isUp, Network, until, type Wire } from './network.ts';
 
 export const TCP: TransportCapabilities = {
   checksTypes: true,

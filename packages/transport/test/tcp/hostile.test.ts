@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { goodbye } from '../../src/tcp/frames.js';
-import { encodeHandshake } from '../../src/tcp/hello.js';
-import type { TcpTransport } from '../../src/tcp/index.js';
-import { isUp, type ManualClock, Network, type Stranger, turns, until } from './network.js';
-import { answer, framed, honest, lonelyNode, reasonTold, said } from './unauthenticated.js';
+import { goodbye } from '../../src/tcp/frames.ts';
+import { encodeHandshake } from '../../src/tcp/hello.ts';
+import type { TcpTransport } from '../../src/tcp/index.ts';
+import { isUp, type ManualClock, Network, type Stranger, turns, until } from './network.ts';
+import { answer, framed, honest, lonelyNode, reasonTold, said } from './unauthenticated.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -1,7 +1,7 @@
 import { connect as connectTls } from 'node:tls';
-import type { SendResult, Transport } from '../../src/index.js';
-import { encodeHandshake } from '../../src/tcp/hello.js';
-import type { Credentials } from '../../src/tcp/index.js';
+import type { SendResult, Transport } from '../../src/index.ts';
+import { encodeHandshake } from '../../src/tcp/hello.ts';
+import type { Credentials } from '../../src/tcp/index.ts';
 
 /** Presents one node's ID with another node's certificate, and sends frames whether or not it was admitted. */
 export async function openImpostor({

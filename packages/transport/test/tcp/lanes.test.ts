@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventsOf, isUp, Network, until } from './network.js';
+import { eventsOf, isUp, Network, until } from './network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

@@ -1,10 +1,10 @@
 /** Shared helpers of the TCP tests: a fake clock, nodes, and a proxy that can cut or blackhole connections. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setImmediate as turn } from 'node:timers/promises';
-import { thisMachine } from '../../src/driver/this-machine.js';
-import type { Machine } from '../../src/piped/machine.js';
-import type { TcpOptions, TcpTransport } from '../../src/tcp/index.js';
-import { openTcpOn } from '../../src/tcp/open.js';
+import { thisMachine } from '../../src/driver/this-machine.ts';
+import type { Machine } from '../../src/piped/machine.ts';
+import type { TcpOptions, TcpTransport } from '../../src/tcp/index.ts';
+import { openTcpOn } from '../../src/tcp/open.ts';
 
 /** Time stands still until a test moves it. */
 export class ManualClock implements Machine {

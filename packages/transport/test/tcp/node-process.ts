@@ -1,5 +1,5 @@
 /** A node in a separate process, for tests that suspend or kill it. Its parent configures its peers. */
-import { openTcp } from '../../src/tcp/index.js';
+import { openTcp } from '../../src/tcp/index.ts';
 
 async function main(): Promise<void> {
   const node = await openTcp({

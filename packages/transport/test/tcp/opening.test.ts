@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventsOf, isUp, ManualClock, Network, turns, until } from './network.js';
+import { eventsOf, isUp, ManualClock, Network, turns, until } from './network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

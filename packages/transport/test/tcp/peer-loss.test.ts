@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest';
-import { multiplex } from '../../src/index.js';
-import { isUp, ManualClock, Network, until } from './network.js';
+import { multiplex } from '../../src/index.ts';
+import { isUp, ManualClock, Network, until } from './network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

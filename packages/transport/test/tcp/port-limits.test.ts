@@ -1,9 +1,9 @@
 /** A port whose limit on clients is reached. One admitted client stands for all of them. */
 import { freePort } from '@dsys/machine-kit/ports';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { AdmissionControl } from '../../src/tcp/admission.js';
-import { Port } from '../../src/tcp/port/port.js';
-import { PortRequester } from '../../src/tcp/port/requester.js';
+import { AdmissionControl } from '../../src/tcp/admission.ts';
+import { Port } from '../../src/tcp/port/port.ts';
+import { PortRequester } from '../../src/tcp/port/requester.ts';
 
 async function open(self: string) {
   const address = `127.0.0.1:${await freePort()}`;

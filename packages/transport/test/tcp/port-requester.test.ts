@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ACCEPTED, PREFACE_BYTES, readExactly, readFrames, writeFrame } from '../../src/tcp/port/framing.js';
-import { PortRequester } from '../../src/tcp/port/requester.js';
+import { ACCEPTED, PREFACE_BYTES, readExactly, readFrames, writeFrame } from '../../src/tcp/port/framing.ts';
+import { PortRequester } from '../../src/tcp/port/requester.ts';
 
 /** The server replies with the number of the connection, and ignores requests that do not have one byte. */
 async function setUp() {

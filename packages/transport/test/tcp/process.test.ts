@@ -1,8 +1,8 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { Bundles, POSIX, testWith } from '@dsys/machine-kit';
 import { afterEach, expect, test } from 'vitest';
-import type { TcpTransport } from '../../src/tcp/index.js';
-import { eventsOf, isUp, Network, until } from './network.js';
+import type { TcpTransport } from '../../src/tcp/index.ts';
+import { eventsOf, isUp, Network, until } from './network.ts';
 
 const network = new Network();
 const programs = new Bundles(import.meta.dirname, ['node-process.ts']);

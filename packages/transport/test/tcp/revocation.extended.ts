@@ -5,10 +5,10 @@ import { connect as connectTls, createServer, TLSSocket } from 'node:tls';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { CredentialReport, checkCredentials, OpenConnections } from '../../src/index.js';
-import type { Credentials } from '../../src/tcp/index.js';
-import { ManualMachine } from '../manual-harness.js';
-import { eventsOf, isUp, Network, until } from './network.js';
+import { CredentialReport, checkCredentials, OpenConnections } from '../../src/index.ts';
+import type { Credentials } from '../../src/tcp/index.ts';
+import { ManualMachine } from '../manual-harness.ts';
+import { eventsOf, isUp, Network, until } from './network.ts';
 
 const HOUR = 3_600_000;
 const pemOf = (tls: object) => checkCredentials(tls, []);

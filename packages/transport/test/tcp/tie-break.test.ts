@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { breakTie, type ConnectionIdentity } from '../../src/tcp/tie-break.js';
+import { breakTie, type ConnectionIdentity } from '../../src/tcp/tie-break.ts';
 
 const claim = (over: Partial<ConnectionIdentity['identity']> = {}, dialledBy = 'n2'): ConnectionIdentity => ({
   identity: { incarnation: 1, boot: 1, session: 1, serial: 1, ...over },

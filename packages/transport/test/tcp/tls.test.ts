@@ -7,10 +7,10 @@ import {
 } from 'node:tls';
 import { Authority, describeWith, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import type { Credentials, TcpOptions, TcpTransport } from '../../src/tcp/index.js';
-import { namesIn } from '../../src/tcp/tls.js';
-import { openImpostor } from './impostor.js';
-import { eventsOf, isUp, ManualClock, Network, type Stranger, turns, until } from './network.js';
+import type { Credentials, TcpOptions, TcpTransport } from '../../src/tcp/index.ts';
+import { namesIn } from '../../src/tcp/tls.ts';
+import { openImpostor } from './impostor.ts';
+import { eventsOf, isUp, ManualClock, Network, type Stranger, turns, until } from './network.ts';
 
 const network = new Network();
 afterEach(() => network.dispose());

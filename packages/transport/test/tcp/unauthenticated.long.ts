@@ -1,7 +1,7 @@
 import { Random } from '@dsys/codec/testing';
 import { afterEach, expect, test } from 'vitest';
-import { encodeHandshake, type Hello } from '../../src/tcp/hello.js';
-import { isUp, Network, turns, until } from './network.js';
+import { encodeHandshake, type Hello } from '../../src/tcp/hello.ts';
+import { isUp, Network, turns, until } from './network.ts';
 
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);
 const network = new Network();

@@ -1,8 +1,8 @@
 /** Helpers for sending raw bytes to a node. */
-import { writeLength } from '../../src/tcp/frames.js';
-import { encodeHandshake, type HandshakeMessage, HandshakeReader, type Hello } from '../../src/tcp/hello.js';
-import type { TcpTransport } from '../../src/tcp/index.js';
-import { eventsOf, ManualClock, type Network, type Stranger } from './network.js';
+import { writeLength } from '../../src/tcp/frames.ts';
+import { encodeHandshake, type HandshakeMessage, HandshakeReader, type Hello } from '../../src/tcp/hello.ts';
+import type { TcpTransport } from '../../src/tcp/index.ts';
+import { eventsOf, ManualClock, type Network, type Stranger } from './network.ts';
 
 /** A valid hello from n2 to n1. */
 export const honest: Hello = {

@@ -2,10 +2,10 @@
  * Tests the conformance suite with transports that each violate one guarantee, and names the test that must detect it.
  */
 import { expect, test } from 'vitest';
-import type { Flushable, WatchedTransport } from '../../src/index.js';
-import { type Lane, memoryNetwork, type NodeId, type SendResult, type Transport } from '../../src/index.js';
-import { type TransportHarness, transportCases } from '../../src/testing/index.js';
-import { MEMORY, memoryHarness } from '../memory/harness.js';
+import type { Flushable, WatchedTransport } from '../../src/index.ts';
+import { type Lane, memoryNetwork, type NodeId, type SendResult, type Transport } from '../../src/index.ts';
+import { type TransportHarness, transportCases } from '../../src/testing/index.ts';
+import { MEMORY, memoryHarness } from '../memory/harness.ts';
 
 type OnFrame = (from: NodeId, frame: Uint8Array) => void;
 

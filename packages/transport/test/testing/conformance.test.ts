@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { type TransportUnderTest, transportCases } from '../../src/testing/index.js';
-import { channelHarness, MEMORY, memoryHarness, microtaskHarness } from '../memory/harness.js';
+import { type TransportUnderTest, transportCases } from '../../src/testing/index.ts';
+import { channelHarness, MEMORY, memoryHarness, microtaskHarness } from '../memory/harness.ts';
 
 const TRANSPORTS: Record<string, TransportUnderTest> = {
   'memory, by hand': { capabilities: MEMORY, makeHarness: memoryHarness, able: memoryHarness() },

@@ -1,6 +1,6 @@
 import { test } from 'vitest';
-import { transportCases } from '../../src/testing/index.js';
-import { WEBSOCKET, websocketHarness } from './harness.js';
+import { transportCases } from '../../src/testing/index.ts';
+import { WEBSOCKET, websocketHarness } from './harness.ts';
 
 const underTest = { capabilities: WEBSOCKET, makeHarness: websocketHarness, able: websocketHarness() };
 

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { backoffMs } from '../../src/backoff.js';
-import { decodeMessage, encodeBatch, encodeGoodbye, encodeHello } from '../../src/piped/wire.js';
-import type { WebSocketLike } from '../../src/websocket/index.js';
-import { openWebSocketOn } from '../../src/websocket/transport.js';
-import { ManualMachine } from '../manual-harness.js';
+import { backoffMs } from '../../src/backoff.ts';
+import { decodeMessage, encodeBatch, encodeGoodbye, encodeHello } from '../../src/piped/wire.ts';
+import type { WebSocketLike } from '../../src/websocket/index.ts';
+import { openWebSocketOn } from '../../src/websocket/transport.ts';
+import { ManualMachine } from '../manual-harness.ts';
 
 interface WebSocketEvent {
   readonly data?: unknown;

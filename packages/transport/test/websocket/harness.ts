@@ -1,9 +1,9 @@
 /** Conformance harness in which `a` is the server. Messages to a stalled node are buffered in its sockets. */
 import { WebSocket, WebSocketServer } from 'ws';
-import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.js';
-import { openWebSocket, type WebSocketTransport } from '../../src/websocket/index.js';
-import { LIMITS } from '../memory/harness.js';
-import { moment } from '../message-port/harness.js';
+import type { TransportCapabilities, TransportHarness } from '../../src/testing/index.ts';
+import { openWebSocket, type WebSocketTransport } from '../../src/websocket/index.ts';
+import { LIMITS } from '../memory/harness.ts';
+import { moment } from '../message-port/harness.ts';
 
 export const WEBSOCKET: TransportCapabilities = {
   checksTypes: true,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { AdmissionControl } from '../../src/tcp/admission.js';
-import { AuthorizationLimit } from '../../src/websocket/authorization-limit.js';
-import type { WebSocketOptions } from '../../src/websocket/index.js';
-import { VirtualNetwork, VirtualSocket } from '../virtual-network.js';
+import { AdmissionControl } from '../../src/tcp/admission.ts';
+import { AuthorizationLimit } from '../../src/websocket/authorization-limit.ts';
+import type { WebSocketOptions } from '../../src/websocket/index.ts';
+import { VirtualNetwork, VirtualSocket } from '../virtual-network.ts';
 
 /** Opens the pages at once, and counts the connected pages and the calls of `authorize`. */
 async function storm(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { decodeMessage, encodeHello } from '../../src/piped/wire.js';
-import { openWebSocket, type WebSocketLike } from '../../src/websocket/index.js';
+import { decodeMessage, encodeHello } from '../../src/piped/wire.ts';
+import { openWebSocket, type WebSocketLike } from '../../src/websocket/index.ts';
 
 /**
  * A standard WebSocket, as in browsers, Node.js, Deno and Bun: `close` rejects reserved codes, and there is no

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { TransportEvents } from '../../src/index.js';
-import { encodeBatch, encodeHello, type PipeHello } from '../../src/piped/wire.js';
-import { openWebSocket, type WebSocketOptions, type WebSocketTransport } from '../../src/websocket/index.js';
+import type { TransportEvents } from '../../src/index.ts';
+import { encodeBatch, encodeHello, type PipeHello } from '../../src/piped/wire.ts';
+import { openWebSocket, type WebSocketOptions, type WebSocketTransport } from '../../src/websocket/index.ts';
 
 const after: (() => unknown)[] = [];
 afterEach(async () => {

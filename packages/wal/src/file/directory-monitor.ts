@@ -9,9 +9,9 @@
  * `docs/decisions/0122-missing-directories.md` has the reasons.
  */
 import { join } from 'node:path';
-import { errorCode } from './filesystem.js';
-import type { Machine } from './machine.js';
-import type { OpenSegment } from './pool.js';
+import { errorCode } from './filesystem.ts';
+import type { Machine } from './machine.ts';
+import type { OpenSegment } from './pool.ts';
 
 export const CHECK_MS = 1_000;
 export const MISSES_REQUIRED = 2;

@@ -1,7 +1,7 @@
 /** Applies rule 2 of `lease.ts` to every call that changes a log's directory: segments, spares and snapshots alike. */
-import type { DiskFile, FileSystem } from './filesystem.js';
-import type { Lease } from './lease.js';
-import { durably } from './pool.js';
+import type { DiskFile, FileSystem } from './filesystem.ts';
+import type { Lease } from './lease.ts';
+import { durably } from './pool.ts';
 
 /** Returns a file system whose changes start, and are reported as complete, only while the lease is valid. */
 export function fencedFiles(files: FileSystem, lease: Lease): FileSystem {

@@ -9,12 +9,12 @@
  *
  * A failed write or sync is never repeated. A wait ends when its cause does, or when the log is closed.
  */
-import { CHECK_MS, DirectoryMonitor } from './directory-monitor.js';
-import { type DiskFile, errorCode, type FileSystem } from './filesystem.js';
-import type { Machine } from './machine.js';
-import type { OpenSegment } from './pool.js';
-import { retryWhileShared } from './sharing-errors.js';
-import { closed } from './writer.js';
+import { CHECK_MS, DirectoryMonitor } from './directory-monitor.ts';
+import { type DiskFile, errorCode, type FileSystem } from './filesystem.ts';
+import type { Machine } from './machine.ts';
+import type { OpenSegment } from './pool.ts';
+import { retryWhileShared } from './sharing-errors.ts';
+import { closed } from './writer.ts';
 
 const RETRY_MS = 100;
 /**

@@ -13,10 +13,10 @@
 import { join, resolve } from 'node:path';
 import { wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
-import { WalError } from '../errors.js';
-import { FORMAT_VERSION, LOG_ID_BYTES } from '../format/segment.js';
-import type { SegmentFile } from '../format/walk.js';
-import { errorCode, type FileSystem, readEntireFile } from './filesystem.js';
+import { WalError } from '../errors.ts';
+import { FORMAT_VERSION, LOG_ID_BYTES } from '../format/segment.ts';
+import type { SegmentFile } from '../format/walk.ts';
+import { errorCode, type FileSystem, readEntireFile } from './filesystem.ts';
 
 export const MANIFEST = 'dsys-wal';
 export const DRAFT = 'dsys-wal.tmp';

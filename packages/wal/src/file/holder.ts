@@ -13,7 +13,7 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
-import { errorCode } from './filesystem.js';
+import { errorCode } from './filesystem.ts';
 
 /** The process that holds a lock. */
 export interface Holder {

@@ -4,11 +4,11 @@
  *
  * @module
  */
-export { type InspectEvent, type InspectOptions, inspectLog } from './inspect.js';
-export type { FileLog } from './log.js';
-export { type OpenLogOptions, openLog } from './open.js';
-export { type ClosedLog, readLog } from './read-log.js';
+export { type InspectEvent, type InspectOptions, inspectLog } from './inspect.ts';
+export type { FileLog } from './log.ts';
+export { type OpenLogOptions, openLog } from './open.ts';
+export { type ClosedLog, readLog } from './read-log.ts';
 
 // Internal exports, which are not a stable API.
 
-export { remedyIfNotEmpty, writeRestoredLog } from './restore.js';
+export { remedyIfNotEmpty, writeRestoredLog } from './restore.ts';

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { isError, resolveOptions } from '@dsys/codec';
-import { WalError } from '../errors.js';
-import type { WalkEnd, WalkEvent } from '../format/walk.js';
-import { walkLog } from '../format/walk.js';
-import type { SnapshotInfo } from '../snapshot.js';
-import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
-import { nodeFiles } from './node-files.js';
-import { sourceOf } from './scan.js';
-import { FileSnapshots } from './snapshots.js';
+import { WalError } from '../errors.ts';
+import type { WalkEnd, WalkEvent } from '../format/walk.ts';
+import { walkLog } from '../format/walk.ts';
+import type { SnapshotInfo } from '../snapshot.ts';
+import { pathOf, readFolder, SNAPSHOTS } from './folder.ts';
+import { nodeFiles } from './node-files.ts';
+import { sourceOf } from './scan.ts';
+import { FileSnapshots } from './snapshots.ts';
 
 /**
  * An item yielded by {@link inspectLog}: first the log's metadata, then its records, marks and faults, then its end,

@@ -8,8 +8,8 @@
  *
  * `docs/decisions/0092-io-threads.md` has the reasons and the rejected alternatives.
  */
-import { type CallDone, type CallRunner, type FileCall, libuvPool } from './file-call.js';
-import { type CallThread, IoThread, type ThreadHooks } from './io-thread.js';
+import { type CallDone, type CallRunner, type FileCall, libuvPool } from './file-call.ts';
+import { type CallThread, IoThread, type ThreadHooks } from './io-thread.ts';
 
 /**
  * Maximum number of threads. An idle one costs only memory, so it stays until `LINGER_MS` after the last file is

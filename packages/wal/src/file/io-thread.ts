@@ -8,7 +8,7 @@
  * The two sides take turns, so they never use the fields or the data at the same time.
  */
 import { Worker } from 'node:worker_threads';
-import type { CallDone, FileCall } from './file-call.js';
+import type { CallDone, FileCall } from './file-call.ts';
 
 /** Indexes of the counters. */
 const CALLS = 0;

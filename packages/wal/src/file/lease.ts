@@ -29,8 +29,8 @@
  * - Every process follows these rules. Releases up to 0.5 neither renew nor watch a lock.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WalError } from '../errors.js';
-import { errorCode, type FileSystem, readEntireFile } from './filesystem.js';
+import { WalError } from '../errors.ts';
+import { errorCode, type FileSystem, readEntireFile } from './filesystem.ts';
 
 /** Interval at which the owner renews and confirms its lock. */
 export const RENEW_MS = 1_000;

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { DATA, RecordReader } from '../format/record.js';
-import { RECORDS_OFFSET, segmentSeed } from '../format/segment.js';
-import type { Fault } from '../format/walk.js';
-import type { Position, StoredRecord } from '../storage.js';
-import type { FileSystem } from './filesystem.js';
-import type { Manifest } from './folder.js';
-import type { UsedSegment } from './scan.js';
+import { DATA, RecordReader } from '../format/record.ts';
+import { RECORDS_OFFSET, segmentSeed } from '../format/segment.ts';
+import type { Fault } from '../format/walk.ts';
+import type { Position, StoredRecord } from '../storage.ts';
+import type { FileSystem } from './filesystem.ts';
+import type { Manifest } from './folder.ts';
+import type { UsedSegment } from './scan.ts';
 
 /**
  * Reads the records `start..upTo` of a log that was verified when it was opened. An invalid record is therefore

@@ -8,7 +8,7 @@
  * leaves a file that every release can parse.
  */
 import { Worker } from 'node:worker_threads';
-import { type LeasedFile, RENEW_MS } from './lease.js';
+import { type LeasedFile, RENEW_MS } from './lease.ts';
 
 const DIGITS = 12;
 const OFFSET = '{"renewal":"'.length;

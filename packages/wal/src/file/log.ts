@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { integerWithin, outOfRange, resolveOptions, wrongType } from '@dsys/codec';
-import { DamagedLog } from '../errors.js';
-import { MARK_BYTES } from '../format/record.js';
-import type { SegmentFile } from '../format/walk.js';
-import type { SideFile } from '../side-file.js';
-import type { SnapshotStore } from '../snapshot.js';
+import { DamagedLog } from '../errors.ts';
+import { MARK_BYTES } from '../format/record.ts';
+import type { SegmentFile } from '../format/walk.ts';
+import type { SideFile } from '../side-file.ts';
+import type { SnapshotStore } from '../snapshot.ts';
 import type {
   Appended,
   AppendOptions,
@@ -14,18 +14,18 @@ import type {
   StorageStatus,
   StoredRecord,
   TornTail,
-} from '../storage.js';
-import { errorCode } from './filesystem.js';
-import { ioThreads } from './io-scheduler.js';
-import { readRecords } from './load.js';
-import type { Site } from './open.js';
-import type { SegmentPool } from './pool.js';
-import type { Survey } from './scan.js';
-import { LogSegments } from './segments.js';
-import { sideFileAt } from './side-file.js';
-import type { FileSnapshots } from './snapshots.js';
-import type { LogTail } from './tail.js';
-import { closed, LogWriter } from './writer.js';
+} from '../storage.ts';
+import { errorCode } from './filesystem.ts';
+import { ioThreads } from './io-scheduler.ts';
+import { readRecords } from './load.ts';
+import type { Site } from './open.ts';
+import type { SegmentPool } from './pool.ts';
+import type { Survey } from './scan.ts';
+import { LogSegments } from './segments.ts';
+import { sideFileAt } from './side-file.ts';
+import type { FileSnapshots } from './snapshots.ts';
+import type { LogTail } from './tail.ts';
+import { closed, LogWriter } from './writer.ts';
 
 export interface FileLogParts extends Site {
   readonly pool: SegmentPool;

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import type { FileSystem } from './filesystem.js';
-import { ioThreads } from './io-scheduler.js';
-import { acquireLock, type Lock } from './lock.js';
-import { filesOn } from './node-files.js';
+import type { FileSystem } from './filesystem.ts';
+import { ioThreads } from './io-scheduler.ts';
+import { acquireLock, type Lock } from './lock.ts';
+import { filesOn } from './node-files.ts';
 
 /** The file system, lock, clock and randomness that the log uses. Tests inject a fake. */
 export interface Machine {

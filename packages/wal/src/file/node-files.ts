@@ -5,8 +5,8 @@
  * flag.
  */
 import { constants } from 'node:fs';
-import { type CallRunner, libuvPool, perform } from './file-call.js';
-import type { DiskFile, FileSystem } from './filesystem.js';
+import { type CallRunner, libuvPool, perform } from './file-call.ts';
+import type { DiskFile, FileSystem } from './filesystem.ts';
 
 /** Whether one write is durable when it returns. */
 const SYNC_BY_FLAG = process.platform === 'linux' && typeof constants.O_DSYNC === 'number';

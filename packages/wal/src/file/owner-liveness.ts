@@ -19,10 +19,10 @@ import { randomBytes } from 'node:crypto';
 import { constants } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { resolve as absolute, join } from 'node:path';
-import { perform } from './file-call.js';
-import { errorCode, isDiskFull } from './filesystem.js';
-import type { Holder, Liveness } from './holder.js';
-import { ioThreads } from './io-scheduler.js';
+import { perform } from './file-call.ts';
+import { errorCode, isDiskFull } from './filesystem.ts';
+import type { Holder, Liveness } from './holder.ts';
+import { ioThreads } from './io-scheduler.ts';
 
 const openFolder = (path: string, flags: number) => perform<number>(ioThreads, { name: 'open', args: [path, flags] });
 const closeFolder = (descriptor: number) => perform(ioThreads, { name: 'close', args: [descriptor] });

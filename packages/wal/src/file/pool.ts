@@ -11,10 +11,10 @@
  * only when it is deleted, so `makingRoom` deletes spares one at a time.
  */
 import { join } from 'node:path';
-import { BLOCK_BYTES, encodeSegmentHeader, RECORDS_OFFSET, type Seed, segmentSeed } from '../format/segment.js';
-import type { SegmentFile } from '../format/walk.js';
-import { type DiskFile, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
-import { LOCK_RESERVE, segmentName } from './folder.js';
+import { BLOCK_BYTES, encodeSegmentHeader, RECORDS_OFFSET, type Seed, segmentSeed } from '../format/segment.ts';
+import type { SegmentFile } from '../format/walk.ts';
+import { type DiskFile, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.ts';
+import { LOCK_RESERVE, segmentName } from './folder.ts';
 
 /** A segment that can be written to. */
 export interface OpenSegment extends SegmentFile {

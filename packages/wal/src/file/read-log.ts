@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import { type DamagedLog, WalError } from '../errors.js';
-import type { SnapshotStore } from '../snapshot.js';
-import type { Position, StoredRecord } from '../storage.js';
-import { pathOf, readFolder, SNAPSHOTS } from './folder.js';
-import { readRecords } from './load.js';
-import { rejectIfInUse } from './lock.js';
-import { nodeFiles } from './node-files.js';
-import { scanLog, sourceOf } from './scan.js';
-import { FileSnapshots } from './snapshots.js';
+import { type DamagedLog, WalError } from '../errors.ts';
+import type { SnapshotStore } from '../snapshot.ts';
+import type { Position, StoredRecord } from '../storage.ts';
+import { pathOf, readFolder, SNAPSHOTS } from './folder.ts';
+import { readRecords } from './load.ts';
+import { rejectIfInUse } from './lock.ts';
+import { nodeFiles } from './node-files.ts';
+import { scanLog, sourceOf } from './scan.ts';
+import { FileSnapshots } from './snapshots.ts';
 
 /** A read-only view of a closed log, as returned by {@link readLog}. */
 export interface ClosedLog {

@@ -9,13 +9,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { outOfRange } from '@dsys/codec';
-import { errorCode } from './filesystem.js';
-import { LOST_AND_FOUND, MANIFEST, pathOf, SNAPSHOTS, UNFINISHED_RESTORE } from './folder.js';
-import { systemClock } from './lease.js';
-import type { FileLog } from './log.js';
-import { nodeFiles } from './node-files.js';
-import { type OpenLogOptions, openLog } from './open.js';
-import { retryWhileShared } from './sharing-errors.js';
+import { errorCode } from './filesystem.ts';
+import { LOST_AND_FOUND, MANIFEST, pathOf, SNAPSHOTS, UNFINISHED_RESTORE } from './folder.ts';
+import { systemClock } from './lease.ts';
+import type { FileLog } from './log.ts';
+import { nodeFiles } from './node-files.ts';
+import { type OpenLogOptions, openLog } from './open.ts';
+import { retryWhileShared } from './sharing-errors.ts';
 
 const whenUnshared = (call: () => Promise<void>): Promise<void> => retryWhileShared(nodeFiles, systemClock.sleep, call);
 

@@ -1,9 +1,9 @@
 /** Scans a whole log to find its end and any corruption. Read-only. */
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { type Damage, DamagedLog, WalError } from '../errors.js';
-import { RECORD_HEADER_BYTES } from '../format/record.js';
-import { decodeSegmentHeader, RECORDS_OFFSET } from '../format/segment.js';
+import { type Damage, DamagedLog, WalError } from '../errors.ts';
+import { RECORD_HEADER_BYTES } from '../format/record.ts';
+import { decodeSegmentHeader, RECORDS_OFFSET } from '../format/segment.ts';
 import {
   type LogSource,
   type SegmentBytes,
@@ -11,9 +11,9 @@ import {
   type WalkEnd,
   type WalkEvent,
   walkLog,
-} from '../format/walk.js';
-import { type DiskFile, errorCode, type FileSystem } from './filesystem.js';
-import type { Manifest } from './folder.js';
+} from '../format/walk.ts';
+import { type DiskFile, errorCode, type FileSystem } from './filesystem.ts';
+import type { Manifest } from './folder.ts';
 
 /** A segment that holds records, with the position of the first and the offset of their end. */
 export interface UsedSegment extends SegmentFile {

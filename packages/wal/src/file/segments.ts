@@ -1,9 +1,9 @@
-import type { SegmentFile } from '../format/walk.js';
-import type { Position } from '../storage.js';
-import type { FileLogParts } from './log.js';
-import type { OpenSegment, SegmentPool } from './pool.js';
-import type { UsedSegment } from './scan.js';
-import type { Flush, LogTail } from './tail.js';
+import type { SegmentFile } from '../format/walk.ts';
+import type { Position } from '../storage.ts';
+import type { FileLogParts } from './log.ts';
+import type { OpenSegment, SegmentPool } from './pool.ts';
+import type { UsedSegment } from './scan.ts';
+import type { Flush, LogTail } from './tail.ts';
 
 /** The segments in use. The tail takes new segments from the pool, and compaction returns old ones. */
 export class LogSegments {

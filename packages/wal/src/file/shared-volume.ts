@@ -1,5 +1,5 @@
 /** Recognizes the file systems that several machines or containers can mount at once. */
-import { errorCode, type FileSystem } from './filesystem.js';
+import { errorCode, type FileSystem } from './filesystem.ts';
 
 /**
  * Network, cluster and FUSE file systems by their `f_type` on Linux. The numbers are from statfs(2) and `linux/magic.h`,

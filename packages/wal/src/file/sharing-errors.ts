@@ -3,7 +3,7 @@
  * virus scanners and indexers do. graceful-fs 4.2 retries renames after the same three codes
  * (https://github.com/isaacs/node-graceful-fs/blob/main/polyfills.js). The failed call has changed nothing.
  */
-import { errorCode, type FileSystem } from './filesystem.js';
+import { errorCode, type FileSystem } from './filesystem.ts';
 
 const SHARING_ERRORS: readonly unknown[] = ['EPERM', 'EACCES', 'EBUSY'];
 const FIRST_PAUSE_MS = 5;

@@ -1,8 +1,8 @@
 /** A `SideFile` on disk. Its calls run on the I/O threads, so a hung disk does not block the event loop. */
 import { constants } from 'node:fs';
-import type { SideFile } from '../side-file.js';
-import { type CallRunner, perform } from './file-call.js';
-import { NodeFile } from './node-files.js';
+import type { SideFile } from '../side-file.ts';
+import { type CallRunner, perform } from './file-call.ts';
+import { NodeFile } from './node-files.ts';
 
 /** The first call opens or creates the file. If that fails, the next call tries again. */
 export function sideFileAt(path: string, runner: CallRunner): SideFile {

@@ -6,8 +6,8 @@
  * It never creates the log's directory, whose path may now be on another volume.
  */
 import { dirname, join } from 'node:path';
-import { MISSES_REQUIRED } from './directory-monitor.js';
-import { errorCode, type FileSystem } from './filesystem.js';
+import { MISSES_REQUIRED } from './directory-monitor.ts';
+import { errorCode, type FileSystem } from './filesystem.ts';
 
 export class SnapshotFolder {
   /** Number of times that the folder, or files in it, were lost. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { integerWithin, isError, joinBytes, resolveOptions } from '@dsys/codec';
-import { WalError } from '../errors.js';
+import { WalError } from '../errors.ts';
 import {
   decodeSnapshotTrailer,
   encodeSnapshotHeader,
@@ -12,16 +12,16 @@ import {
   SnapshotDigest,
   snapshotBlockAt,
   snapshotHeaderFault,
-} from '../format/snapshot-blocks.js';
+} from '../format/snapshot-blocks.ts';
 import {
   checkSnapshotName,
   type ReadSnapshotOptions,
   type SnapshotInfo,
   type SnapshotStore,
   type SnapshotWriter,
-} from '../snapshot.js';
-import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.js';
-import { SnapshotFolder } from './snapshot-folder.js';
+} from '../snapshot.ts';
+import { type DiskFile, errorCode, type FileSystem, isDiskFull, removeIfExists, SYNC_BYTES } from './filesystem.ts';
+import { SnapshotFolder } from './snapshot-folder.ts';
 
 const SUFFIX = '.snap';
 const UNFINISHED = '.snap.tmp';

@@ -14,9 +14,9 @@ import {
   RECORD_HEADER_BYTES,
   writeData,
   writeMark,
-} from '../format/record.js';
-import { BLOCK_BYTES, RECORDS_OFFSET } from '../format/segment.js';
-import { durably, type OpenSegment } from './pool.js';
+} from '../format/record.ts';
+import { BLOCK_BYTES, RECORDS_OFFSET } from '../format/segment.ts';
+import { durably, type OpenSegment } from './pool.ts';
 
 /** The bytes that one flush writes to one segment. */
 export interface Image {

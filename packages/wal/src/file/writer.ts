@@ -8,13 +8,13 @@
  * Batches are never reordered. A batch skips the first state if a segment is ready.
  */
 import { isError } from '@dsys/codec';
-import { checkRecords, recordTooLarge, WalError } from '../errors.js';
-import { bytesOnDisk } from '../format/record.js';
-import type { Appended, Position } from '../storage.js';
-import { isDiskFull } from './filesystem.js';
-import type { FileLogParts } from './log.js';
-import type { LogSegments } from './segments.js';
-import { eraseFlush, type Flush } from './tail.js';
+import { checkRecords, recordTooLarge, WalError } from '../errors.ts';
+import { bytesOnDisk } from '../format/record.ts';
+import type { Appended, Position } from '../storage.ts';
+import { isDiskFull } from './filesystem.ts';
+import type { FileLogParts } from './log.ts';
+import type { LogSegments } from './segments.ts';
+import { eraseFlush, type Flush } from './tail.ts';
 
 const DISK_FULL_RETRY_MS = 1000;
 

@@ -20,7 +20,7 @@
  * `docs/decisions/0008-wal-format.md` has the reasons and the rejected alternatives.
  */
 import { xxh64Bytes } from '@dsys/hash';
-import { getU64, type Seed, setU64 } from './segment.js';
+import { getU64, type Seed, setU64 } from './segment.ts';
 
 /** Size of a record header in bytes. */
 export const RECORD_HEADER_BYTES = 24;

@@ -12,7 +12,7 @@
  */
 import { wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
-import { FORMAT_VERSION, getU64, setU64 } from './segment.js';
+import { FORMAT_VERSION, getU64, setU64 } from './segment.ts';
 
 /** Size of a checksummed snapshot block, in bytes. */
 export const SNAPSHOT_BLOCK_BYTES: number = 64 * 1024;

@@ -8,9 +8,9 @@
  * Segments are numbered consecutively, and the next one is prepared in advance. If a number is skipped where the log seems to end, a segment has been deleted, which is corruption too.
  */
 import { wrongType } from '@dsys/codec';
-import type { Damage } from '../errors.js';
-import { DATA, MARK, type MarkPayload, RECORD_HEADER_BYTES, RecordReader } from './record.js';
-import { decodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from './segment.js';
+import type { Damage } from '../errors.ts';
+import { DATA, MARK, type MarkPayload, RECORD_HEADER_BYTES, RecordReader } from './record.ts';
+import { decodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from './segment.ts';
 
 /** A segment's file. */
 export interface SegmentFile {

@@ -8,9 +8,9 @@ import { integerWithin, outOfRange, resolveOptions } from '@dsys/codec';
  * A real disk may persist the sectors of a flush in any order, but recovery truncates the log at the first gap. One
  * number is therefore enough to describe the effect of a crash on a flush.
  */
-import { checkRecords, DamagedLog, recordTooLarge, WalError } from '../errors.js';
-import type { Appended, AppendOptions, Position, StorageStatus, StoredRecord, TornTail } from '../storage.js';
-import { MemorySnapshots } from './snapshots.js';
+import { checkRecords, DamagedLog, recordTooLarge, WalError } from '../errors.ts';
+import type { Appended, AppendOptions, Position, StorageStatus, StoredRecord, TornTail } from '../storage.ts';
+import { MemorySnapshots } from './snapshots.ts';
 
 /** Limits of a `MemoryDisk`. */
 export interface MemoryDiskOptions {

@@ -1,7 +1,7 @@
 import { integerWithin, joinBytes, wrongType } from '@dsys/codec';
-import { WalError } from '../errors.js';
-import { checkChunk, SNAPSHOT_BLOCK_BYTES, snapshotChecksum } from '../format/snapshot-blocks.js';
-import { checkSnapshotName, type SnapshotInfo } from '../snapshot.js';
+import { WalError } from '../errors.ts';
+import { checkChunk, SNAPSHOT_BLOCK_BYTES, snapshotChecksum } from '../format/snapshot-blocks.ts';
+import { checkSnapshotName, type SnapshotInfo } from '../snapshot.ts';
 
 interface MemorySnapshot {
   /**

@@ -1,8 +1,8 @@
 import { resolveOptions, wrongType } from '@dsys/codec';
-import { WalError } from '../errors.js';
-import { SNAPSHOT_BLOCK_BYTES } from '../format/snapshot-blocks.js';
-import type { SideFile } from '../side-file.js';
-import type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from '../snapshot.js';
+import { WalError } from '../errors.ts';
+import { SNAPSHOT_BLOCK_BYTES } from '../format/snapshot-blocks.ts';
+import type { SideFile } from '../side-file.ts';
+import type { ReadSnapshotOptions, SnapshotInfo, SnapshotStore, SnapshotWriter } from '../snapshot.ts';
 import type {
   Appended,
   AppendOptions,
@@ -11,8 +11,8 @@ import type {
   Storage,
   StorageStatus,
   StoredRecord,
-} from '../storage.js';
-import { type CrashOptions, checkCrashOptions, MemoryDisk } from './disk.js';
+} from '../storage.ts';
+import { type CrashOptions, checkCrashOptions, MemoryDisk } from './disk.ts';
 
 /** Options of `openMemory`. */
 export interface MemoryStorageOptions {

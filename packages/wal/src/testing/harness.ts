@@ -1,5 +1,5 @@
 import { BrandedError, spacedHex } from '@dsys/codec';
-import type { Storage } from '../storage.js';
+import type { Storage } from '../storage.ts';
 
 /**
  * One disk with one log, for one conformance test. Omit the optional methods that your storage cannot support; the

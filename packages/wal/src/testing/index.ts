@@ -3,5 +3,5 @@
  *
  * @module
  */
-export { ConformanceError, type HarnessAbility, type StorageHarness } from './harness.js';
-export { type StorageCase, storageCases } from './suite.js';
+export { ConformanceError, type HarnessAbility, type StorageHarness } from './harness.ts';
+export { type StorageCase, storageCases } from './suite.ts';

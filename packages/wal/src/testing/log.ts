@@ -1,5 +1,5 @@
-import { holds, isEqual, loaded, record, rejection, reusableRecord, shown } from './harness.js';
-import type { CaseDraft } from './suite.js';
+import { holds, isEqual, loaded, record, rejection, reusableRecord, shown } from './harness.ts';
+import type { CaseDraft } from './suite.ts';
 
 const range = (from: number, to: number): string[] =>
   Array.from({ length: to - from + 1 }, (_, i) => shown(from + i, record(from + i)));

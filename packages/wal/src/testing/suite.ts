@@ -1,8 +1,8 @@
 /** Conformance tests for `Storage`. Each test creates a separate harness, so the tests are independent. */
 import { requireOptions, wrongType } from '@dsys/codec';
-import type { HarnessAbility, StorageHarness } from './harness.js';
-import { logCases } from './log.js';
-import { snapshotCases } from './snapshots.js';
+import type { HarnessAbility, StorageHarness } from './harness.ts';
+import { logCases } from './log.ts';
+import { snapshotCases } from './snapshots.ts';
 
 /** One conformance test. */
 export interface StorageCase {

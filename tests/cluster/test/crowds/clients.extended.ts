@@ -1,8 +1,8 @@
 /** The rows of `connect()` in the table of crowds. */
 import { describe, expect, test } from 'vitest';
-import { CLIENT_CROWDS } from './crowds.js';
-import { gather, replay, testCrowd } from './table.js';
-import { OUTAGE_MS } from './testbed.js';
+import { CLIENT_CROWDS } from './crowds.ts';
+import { gather, replay, testCrowd } from './table.ts';
+import { OUTAGE_MS } from './testbed.ts';
 
 describe.each(Object.entries(CLIENT_CROWDS))('%s', (_, crowd) => testCrowd(crowd));
 

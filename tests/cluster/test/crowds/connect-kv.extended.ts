@@ -6,7 +6,7 @@ import { connectKv } from '@dsys/kv/etcd-client';
 import { serveEtcd } from '@dsys/kv/etcd-server';
 import { testKvCluster } from '@dsys/kv/testing';
 import { describe, test } from 'vitest';
-import { sleep, until } from '../../src/waiting.js';
+import { sleep, until } from '../../src/waiting.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const options = { timeoutMs: 120_000, log() {} };

@@ -5,8 +5,8 @@ import { openKvIn } from '@dsys/kv/testing';
 import { replicateIn as replicateOnPaxos } from '@dsys/paxos/service-testing';
 import { replicateIn as replicateOnRaft } from '@dsys/raft/service-testing';
 import type { WideAreaMachine } from '@dsys/scenario-kit/wide-area';
-import { BLOBS, connect, MEMBERS } from '../distance/clusters.js';
-import { OUTAGE_MS, type Testbed } from './testbed.js';
+import { BLOBS, connect, MEMBERS } from '../distance/clusters.ts';
+import { OUTAGE_MS, type Testbed } from './testbed.ts';
 
 /** A crowd that is waiting. */
 export interface Waiting {

@@ -1,8 +1,8 @@
 /** Pacing must leave a holder most of its margin, also between distant members. */
 import { expect, test } from 'vitest';
-import { KV_CROWDS } from './crowds.js';
-import { gather, replay, SETTLE_MS } from './table.js';
-import { FAULTS } from './testbed.js';
+import { KV_CROWDS } from './crowds.ts';
+import { gather, replay, SETTLE_MS } from './table.ts';
+import { FAULTS } from './testbed.ts';
 
 test.each([
   [3, 0],

@@ -1,8 +1,8 @@
 /** The rows of long outages and slow answers in the table of crowds. */
 import { expect, test } from 'vitest';
-import { answersAfter, shareLost } from './lease-loss.js';
-import { sweepOutages } from './outages.js';
-import { seed } from './table.js';
+import { answersAfter, shareLost } from './lease-loss.ts';
+import { sweepOutages } from './outages.ts';
+import { seed } from './table.ts';
 
 sweepOutages([
   ...[100, 1_000].flatMap((leases) =>

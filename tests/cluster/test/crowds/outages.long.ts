@@ -1,5 +1,5 @@
 /** Further rows of long outages in the table of crowds. */
-import { sweepOutages } from './outages.js';
+import { sweepOutages } from './outages.ts';
 
 sweepOutages([
   { holder: 'a follower', leases: 10_000, roundTripMs: 70 },

@@ -1,7 +1,7 @@
 /** Sweeps the length of an outage across a holder's margin. The loss must be proportional to the excess. */
 import { describe, expect, test } from 'vitest';
-import { cutOffFor, INTERVAL_MS, type Row, shareLost, TTL_MS } from './lease-loss.js';
-import { seed } from './table.js';
+import { cutOffFor, INTERVAL_MS, type Row, shareLost, TTL_MS } from './lease-loss.ts';
+import { seed } from './table.ts';
 
 /** A holder relies on 90 % of the TTL, of which one interval has passed when a renewal starts. */
 const MARGIN_MS = 0.9 * TTL_MS - INTERVAL_MS;

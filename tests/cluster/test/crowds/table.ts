@@ -1,7 +1,7 @@
 /** The table of crowds: each kind of waiter under each fault, in virtual time. `DSYS_SEED` changes the elections. */
 import { describe, expect, test } from 'vitest';
-import { type Crowd, OTHER_CHANGES } from './crowds.js';
-import { FAULTS, type Fault, OUTAGE_MS, Testbed } from './testbed.js';
+import { type Crowd, OTHER_CHANGES } from './crowds.ts';
+import { FAULTS, type Fault, OUTAGE_MS, Testbed } from './testbed.ts';
 
 export const seed = Number(process.env['DSYS_SEED'] ?? 1);
 export const replay = `DSYS_SEED=${seed} npx vitest run --project extended crowds/`;

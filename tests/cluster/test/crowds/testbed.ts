@@ -1,6 +1,6 @@
 /** Three members in virtual time, the faults that hit them, and counters of their work. */
 import { WideArea, type WideAreaMachine } from '@dsys/scenario-kit/wide-area';
-import { MEMBERS } from '../distance/clusters.js';
+import { MEMBERS } from '../distance/clusters.ts';
 
 export const OUTAGE_MS = 4_000;
 

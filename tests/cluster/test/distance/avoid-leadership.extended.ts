@@ -3,7 +3,7 @@
  * and n3 make five writes and five reads per second, and on kv, n2 holds a lock. None of them may notice a fault.
  */
 import { describe, expect, test } from 'vitest';
-import { COUNTER, SERVICES, type Service, TwoRegions } from './two-regions.js';
+import { COUNTER, SERVICES, type Service, TwoRegions } from './two-regions.ts';
 
 const RETURN_MS = 20_000;
 

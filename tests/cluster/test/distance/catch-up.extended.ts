@@ -2,7 +2,7 @@
 import { mbits } from '@dsys/scenario-kit/narrow-links';
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { describe, expect, test } from 'vitest';
-import { type ServiceName, startCluster, startPbft, startQuorum } from './clusters.js';
+import { type ServiceName, startCluster, startPbft, startQuorum } from './clusters.ts';
 
 const BLOB = new Uint8Array(250_000);
 const KIB = 1_024;

@@ -4,8 +4,8 @@ import { openKvIn } from '@dsys/kv/testing';
 import { replicateIn as replicateOnPaxos } from '@dsys/paxos/service-testing';
 import { replicateIn as replicateOnRaft } from '@dsys/raft/service-testing';
 import type { WideArea, WideAreaMachine } from '@dsys/scenario-kit/wide-area';
-import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages/pbft/sim/service/deployment.js';
-import { startStore } from '../../../../packages/quorum/sim/start-store.js';
+import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages/pbft/sim/service/deployment.ts';
+import { startStore } from '../../../../packages/quorum/sim/start-store.ts';
 
 export const MEMBERS = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 /** The guide's advice for a client of a cluster across regions: list only the members in the client's own region. */
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { expect, test } from 'vitest';
-import { connect, startCluster } from './clusters.js';
+import { connect, startCluster } from './clusters.ts';
 
 const VALUE = Uint8Array.of(1);
 

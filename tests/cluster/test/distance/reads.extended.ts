@@ -1,7 +1,7 @@
 /** Linearizable reads between distant members, in virtual time. `round-trips.extended.ts` has their usual latency. */
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { describe, expect, test } from 'vitest';
-import { SERVICE_NAMES, startCluster } from './clusters.js';
+import { SERVICE_NAMES, startCluster } from './clusters.ts';
 
 describe.each(SERVICE_NAMES)('reads on %s', (name) => {
   test('succeed on a follower at 250 ms per round trip, with the default timeouts', () => {

@@ -6,8 +6,8 @@ import { readFileSync } from 'node:fs';
 import { CasRegister } from '@dsys/paxos/driver';
 import { WideArea } from '@dsys/scenario-kit/wide-area';
 import { expect, test } from 'vitest';
-import { connect, MEMBERS, type ServiceName, startCluster, startPbft, startQuorum } from './clusters.js';
-import { startShards } from './shards.js';
+import { connect, MEMBERS, type ServiceName, startCluster, startPbft, startQuorum } from './clusters.ts';
+import { startShards } from './shards.ts';
 
 const ROUND_TRIP_MS = 70;
 const CALLS_PER_SECOND = 20;

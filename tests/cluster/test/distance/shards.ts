@@ -4,12 +4,12 @@ import { addressesOf, Member, networkOver, serviceOf } from '@dsys/core/service/
 import { RaftNode } from '@dsys/raft/driver';
 import { defineSharded } from '@dsys/raft/shards-testing';
 import type { WideArea } from '@dsys/scenario-kit/wide-area';
-import { shardedHandlersOf, shardService } from '../../../../packages/core/src/replicated/shards/definition.js';
-import { shardOf } from '../../../../packages/core/src/replicated/shards/store.js';
-import { settingsOf } from '../../../../packages/core/src/service/options.js';
-import { clientOf, transactionTimeoutOf } from '../../../../packages/core/src/shards/client.js';
-import { startShardMember } from '../../../../packages/core/src/shards/member.js';
-import { connectionsOf, withLoopback } from '../../../../packages/raft/sim/shard-deployments/member-process.js';
+import { shardedHandlersOf, shardService } from '../../../../packages/core/src/replicated/shards/definition.ts';
+import { shardOf } from '../../../../packages/core/src/replicated/shards/store.ts';
+import { settingsOf } from '../../../../packages/core/src/service/options.ts';
+import { clientOf, transactionTimeoutOf } from '../../../../packages/core/src/shards/client.ts';
+import { startShardMember } from '../../../../packages/core/src/shards/member.ts';
+import { connectionsOf, withLoopback } from '../../../../packages/raft/sim/shard-deployments/member-process.ts';
 
 const SHARDS = [
   ['a1', 'a2', 'a3'],

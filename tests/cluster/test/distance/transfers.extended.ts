@@ -1,6 +1,6 @@
 /** Leadership transfers between regions, on request and at `close()`. */
 import { describe, expect, test } from 'vitest';
-import { SERVICES, TwoRegions } from './two-regions.js';
+import { SERVICES, TwoRegions } from './two-regions.ts';
 
 describe.each(SERVICES)('%s', (service) => {
   test.each([70, 200])('a transfer to a member that is %i ms away succeeds', async (roundTripMs) => {

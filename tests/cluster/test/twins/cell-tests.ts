@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { useRealKeys, useSymbolicKeys } from '../../../../packages/pbft/sim/service/symbolic-keys.js';
-import { type Cell, regressionsOf, titleOf } from './table.js';
+import { useRealKeys, useSymbolicKeys } from '../../../../packages/pbft/sim/service/symbolic-keys.ts';
+import { type Cell, regressionsOf, titleOf } from './table.ts';
 
 /** Defines one test per cell. */
 export function testCells(cells: readonly Cell[], seed: number): void {

@@ -2,7 +2,7 @@
 import { mbits } from '@dsys/scenario-kit/narrow-links';
 import { isolate, SMALL_BYTES } from '@dsys/scenario-kit/recovery';
 import { expect } from 'vitest';
-import type { Testbed } from './testbed.js';
+import type { Testbed } from './testbed.ts';
 
 export interface Roles {
   readonly leader: string;

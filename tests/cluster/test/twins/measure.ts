@@ -1,8 +1,8 @@
 /** Disturbs a cluster, lets it settle, and probes it with the callers that lived through the disturbance. */
 import { below } from '@dsys/core';
 import { type Figures, SMALL_BYTES } from '@dsys/scenario-kit/recovery';
-import type { Disturbance, Roles } from './disturbances.js';
-import { inTestbed, type Service, type Testbed } from './testbed.js';
+import type { Disturbance, Roles } from './disturbances.ts';
+import { inTestbed, type Service, type Testbed } from './testbed.ts';
 
 export interface Conditions {
   readonly seed: number;

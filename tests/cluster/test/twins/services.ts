@@ -4,11 +4,11 @@ import { openKvIn } from '@dsys/kv/testing';
 import { replicateIn as replicateOnPaxos } from '@dsys/paxos/service-testing';
 import { replicateIn as replicateOnRaft } from '@dsys/raft/service-testing';
 import type { ServiceEnv } from '@dsys/sim';
-import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages/pbft/sim/service/deployment.js';
-import { startStore } from '../../../../packages/quorum/sim/start-store.js';
-import { service as shardedStore } from '../../../../packages/raft/sim/shards-large-calls.system.js';
-import { Recipes } from './recipes.js';
-import type { Log, Machine, Service, StartOptions } from './testbed.js';
+import { Deployment, MEMBERS as PBFT_MEMBERS, split } from '../../../../packages/pbft/sim/service/deployment.ts';
+import { startStore } from '../../../../packages/quorum/sim/start-store.ts';
+import { service as shardedStore } from '../../../../packages/raft/sim/shards-large-calls.system.ts';
+import { Recipes } from './recipes.ts';
+import type { Log, Machine, Service, StartOptions } from './testbed.ts';
 
 const MEMBERS = ['n1', 'n2', 'n3'];
 const CLIENTS = ['c1', 'c2', 'c3'];

@@ -1,8 +1,8 @@
 /** The twin table: after a disturbance, no figure of a cluster may be clearly worse than that of an undisturbed twin. */
 import { type Figures, regressions, SETTLE_MS } from '@dsys/scenario-kit/recovery';
-import { DISTURBANCES } from './disturbances.js';
-import { measure } from './measure.js';
-import { SERVICES } from './services.js';
+import { DISTURBANCES } from './disturbances.ts';
+import { measure } from './measure.ts';
+import { SERVICES } from './services.ts';
 
 export interface Cell {
   readonly service: keyof typeof SERVICES;

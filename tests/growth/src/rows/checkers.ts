@@ -1,7 +1,7 @@
 import { strictEqual } from 'node:assert';
 import { casRegister, checkTransactions, type HistoryEvent, linearizable, type Model, queue, set } from '@dsys/check';
 import { type ServiceSystem, simulateService } from '@dsys/sim';
-import { type Row, type Subject, times } from '../row.js';
+import { type Row, type Subject, times } from '../row.ts';
 
 type Call = readonly [f: string, input: unknown, output?: unknown];
 

@@ -1,6 +1,6 @@
 import type { Kv } from '@dsys/kv';
 import { testKvCluster } from '@dsys/kv/testing';
-import { drain, inBatches, type Row, type SetUp, times } from '../row.js';
+import { drain, inBatches, type Row, type SetUp, times } from '../row.ts';
 
 const keyOf = (i: number): string => `orders/${String(i).padStart(6, '0')}`;
 

@@ -1,6 +1,6 @@
 import { Rendezvous, Ring } from '@dsys/hashring';
 import { openPool } from '@dsys/hashring/pool';
-import { forEachKey, inBatches, KEYS, type Row, times } from '../row.js';
+import { forEachKey, inBatches, KEYS, type Row, times } from '../row.ts';
 
 const idsOf = (count: number): string[] => times(count, (i) => `cache-${i}`);
 

@@ -4,7 +4,7 @@ import * as quorum from '@dsys/quorum/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import { drain, inBatches, type Row, type SetUp, times } from '../row.js';
+import { drain, inBatches, type Row, type SetUp, times } from '../row.ts';
 
 const COUNTER = {
   state: { count: 0 },

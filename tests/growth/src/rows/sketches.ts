@@ -2,7 +2,7 @@ import { BloomFilter } from '@dsys/bloom';
 import { CountMinSketch, SpaceSaving, WindowedCountMin } from '@dsys/cms';
 import { xxh64 } from '@dsys/hash';
 import { HyperLogLog } from '@dsys/hll';
-import { forEachKey, type Row } from '../row.js';
+import { forEachKey, type Row } from '../row.ts';
 
 function trackedPages(capacity: number): SpaceSaving {
   const pages = SpaceSaving.create({ capacity });

@@ -4,7 +4,7 @@
  * that its side received, which reveals a round that lost its share of the machine to another program.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuUsOf } from './cpu-time.js';
+import { cpuUsOf } from './cpu-time.ts';
 
 /** One system under one load. */
 export interface Side<Result> {

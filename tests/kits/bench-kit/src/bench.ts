@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { cpus, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type Comparison, type Measured, measure } from './measure.js';
-import { processor } from './processor.js';
+import { type Comparison, type Measured, measure } from './measure.ts';
+import { processor } from './processor.ts';
 
 export interface BenchOptions {
   /** npm packages used for comparison. Their installed versions are printed. */

@@ -6,10 +6,10 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Bench } from './bench.js';
-import { packageFolders } from './checkouts.js';
-import { findPackage, install } from './install.js';
-import { ratioSpread, spread } from './numbers.js';
+import type { Bench } from './bench.ts';
+import { packageFolders } from './checkouts.ts';
+import { findPackage, install } from './install.ts';
+import { ratioSpread, spread } from './numbers.ts';
 
 export interface ColdStart {
   /** The first calls, as source text over `library`, which holds the package's exports. */

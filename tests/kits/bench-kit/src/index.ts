@@ -7,12 +7,12 @@
  *
  * `native('bloom')` compiles and runs the C++ baseline for the sketches.
  */
-export { alternate, type Round, type Side } from './alternate.js';
-export { Bench, type BenchOptions } from './bench.js';
-export { entryPoints, packageFolders } from './checkouts.js';
-export { compareColdStart } from './cold-start.js';
-export { compileFunction } from './compile.js';
-export { type Comparison, type Contender, type Figure, type Measured, measure } from './measure.js';
+export { alternate, type Round, type Side } from './alternate.ts';
+export { Bench, type BenchOptions } from './bench.ts';
+export { entryPoints, packageFolders } from './checkouts.ts';
+export { compareColdStart } from './cold-start.ts';
+export { compileFunction } from './compile.ts';
+export { type Comparison, type Contender, type Figure, type Measured, measure } from './measure.ts';
 export {
   besideNative,
   type Native,
@@ -21,7 +21,7 @@ export {
   type NativeOptions,
   native,
   nativeKeys,
-} from './native.js';
-export { noOpMachine } from './no-op-machine.js';
-export { heapOf, median, quantile, ratioSpread, spread } from './numbers.js';
-export { compareOnRealKeys, type KeyedOperation } from './real-keys.js';
+} from './native.ts';
+export { noOpMachine } from './no-op-machine.ts';
+export { heapOf, median, quantile, ratioSpread, spread } from './numbers.ts';
+export { compareOnRealKeys, type KeyedOperation } from './real-keys.ts';

@@ -1,6 +1,6 @@
 /** The kinds of keys that services have. A hash function's speed depends on their length, alphabet and representation. */
 import { createHash } from 'node:crypto';
-import { compileFunction } from './compile.js';
+import { compileFunction } from './compile.ts';
 
 const hex = (i: number): string => createHash('sha256').update(`${i}`).digest('hex');
 const uuid = (i: number): string => hex(i).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');

@@ -1,5 +1,5 @@
-import { cpuUsOf } from './cpu-time.js';
-import { median, rangeOf, ratiosOf } from './numbers.js';
+import { cpuUsOf } from './cpu-time.ts';
+import { median, rangeOf, ratiosOf } from './numbers.ts';
 
 /** One implementation in a comparison. */
 export interface Contender {

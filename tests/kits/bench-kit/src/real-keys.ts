@@ -1,11 +1,11 @@
 /** Compares operations on the kinds of keys that services have, with npm peers and with another checkout. */
 import { execFileSync } from 'node:child_process';
-import type { Bench } from './bench.js';
-import { entryPoints, OURS } from './checkouts.js';
-import { compileFunction } from './compile.js';
-import { KEY_KINDS, type KeyKindName, mixedStrings } from './key-kinds.js';
-import { type Figure, measure } from './measure.js';
-import { rounded } from './numbers.js';
+import type { Bench } from './bench.ts';
+import { entryPoints, OURS } from './checkouts.ts';
+import { compileFunction } from './compile.ts';
+import { KEY_KINDS, type KeyKindName, mixedStrings } from './key-kinds.ts';
+import { type Figure, measure } from './measure.ts';
+import { rounded } from './numbers.ts';
 
 /** Calls are source text over `it` and `key`, so that each contender's loop is compiled separately. */
 interface Calls {

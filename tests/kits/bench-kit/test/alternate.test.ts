@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { alternate } from '../src/alternate.js';
-import { ratioSpread, spread } from '../src/numbers.js';
+import { alternate } from '../src/alternate.ts';
+import { ratioSpread, spread } from '../src/numbers.ts';
 
 test('the sides take turns, warm-up rounds are dropped, and no process receives a signal', async () => {
   const kill = vi.spyOn(process, 'kill').mockReturnValue(true);

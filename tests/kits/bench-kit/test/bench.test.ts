@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { Bench } from '../src/bench.js';
-import { Cluster, type Command } from '../src/served/cluster.js';
+import { Bench } from '../src/bench.ts';
+import { Cluster, type Command } from '../src/served/cluster.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

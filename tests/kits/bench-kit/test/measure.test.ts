@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { measure } from '../src/measure.js';
-import { median, quantile } from '../src/numbers.js';
-import { generationOf } from '../src/processor.js';
+import { measure } from '../src/measure.ts';
+import { median, quantile } from '../src/numbers.ts';
+import { generationOf } from '../src/processor.ts';
 
 /** A clock that only the contenders move: `takes(2)` is a run of two seconds. */
 function handClock() {

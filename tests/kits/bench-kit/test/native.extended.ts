@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { besideNative, type Native, native, nativeKeys } from '../src/native.js';
+import { besideNative, type Native, native, nativeKeys } from '../src/native.ts';
 
 const figure = (perSecond: number) => ({ perSecond, slowest: perSecond, fastest: perSecond, checksum: 0 });
 const there: Native = {

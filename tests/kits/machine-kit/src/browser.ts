@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import type { Browser, BrowserServer } from 'playwright-core';
-import { CHROMIUM, pathOf } from './programs.js';
+import { CHROMIUM, pathOf } from './programs.ts';
 
 const FLAGS = [
   '--no-sandbox',

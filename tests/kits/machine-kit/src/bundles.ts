@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
-import { newFolder } from './scratch.js';
+import { newFolder } from './scratch.ts';
 
 /**
  * Programs may spawn each other by source file name, so bundles keep their `.ts` names and these hooks load them as

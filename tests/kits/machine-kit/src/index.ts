@@ -1,13 +1,13 @@
 /** Host-dependent test utilities. Programs that run outside a test runner can import `/ports` and `/certificates`. */
-export { type Browser, bundleForBrowser, joinBrowser, openBrowser, shareBrowser } from './browser.js';
-export { Bundles } from './bundles.js';
-export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.js';
-export { backupOf, inChunks } from './chunks.js';
-export { type DiskFault, FaultyDisk } from './disk.js';
-export { APISERVER, type ApiServer, startApiServer } from './kubernetes.js';
-export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.js';
-export { HERE, type Node, OTHER_NODES } from './nodes.js';
-export * from './programs.js';
-export { Rack } from './rack.js';
-export { newFolder, newScratch } from './scratch.js';
-export { blockThreadPool } from './thread-pool.js';
+export { type Browser, bundleForBrowser, joinBrowser, openBrowser, shareBrowser } from './browser.ts';
+export { Bundles } from './bundles.ts';
+export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.ts';
+export { backupOf, inChunks } from './chunks.ts';
+export { type DiskFault, FaultyDisk } from './disk.ts';
+export { APISERVER, type ApiServer, startApiServer } from './kubernetes.ts';
+export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.ts';
+export { HERE, type Node, OTHER_NODES } from './nodes.ts';
+export * from './programs.ts';
+export { Rack } from './rack.ts';
+export { newFolder, newScratch } from './scratch.ts';
+export { blockThreadPool } from './thread-pool.ts';

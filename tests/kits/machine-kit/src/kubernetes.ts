@@ -8,9 +8,9 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFailed, onTestFinished } from 'vitest';
-import { Authority } from './certificates.js';
-import { freePort } from './ports.js';
-import { command, type Program, pathOf } from './programs.js';
+import { Authority } from './certificates.ts';
+import { freePort } from './ports.ts';
+import { command, type Program, pathOf } from './programs.ts';
 
 export const APISERVER: Program = command('kube-apiserver', "(not in Debian: use conda-forge's kubernetes-server)");
 

@@ -7,7 +7,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { command, type Program } from './programs.js';
+import { command, type Program } from './programs.ts';
 
 /** The right to mount. */
 export const MOUNTS: Program = {

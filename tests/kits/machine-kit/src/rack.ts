@@ -12,8 +12,8 @@ import { execFileSync } from 'node:child_process';
 import { constants, mkdirSync, rmdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { FileSystemKind } from './loop-disk.js';
-import { newScratch } from './scratch.js';
+import type { FileSystemKind } from './loop-disk.ts';
+import { newScratch } from './scratch.ts';
 
 /** `mkfs.xfs` makes none below 300 MiB. */
 const DISK_BYTES = 340 << 20;

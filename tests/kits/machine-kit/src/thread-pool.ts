@@ -3,7 +3,7 @@ import { closeSync, openSync } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { newFolder } from './scratch.js';
+import { newFolder } from './scratch.ts';
 
 /** Blocks every thread of libuv's pool until the test ends. Each thread opens a FIFO that has no writer. */
 export function blockThreadPool(): void {

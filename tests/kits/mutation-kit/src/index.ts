@@ -4,7 +4,7 @@
  *
  *     mutationTests(import.meta.url, [{ id: 'R20', sentence, file: 'src/file/log.ts', find, replace, killedBy: ['test/a.test.ts'] }]);
  */
-export { type Mutant, mutationTests } from './mutation-tests.js';
-export type { Row } from './rows.js';
-export { type Exhibited, type Verdict, visit } from './run-mutants.js';
-export { shareOf } from './share.js';
+export { type Mutant, mutationTests } from './mutation-tests.ts';
+export type { Row } from './rows.ts';
+export { type Exhibited, type Verdict, visit } from './run-mutants.ts';
+export { shareOf } from './share.ts';

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type Verdict, visit } from './run-mutants.js';
-import { shareOf } from './share.js';
+import { type Verdict, visit } from './run-mutants.ts';
+import { shareOf } from './share.ts';
 
 /** A fault, and who notices it. */
 export interface Mutant {

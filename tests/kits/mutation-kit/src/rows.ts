@@ -1,4 +1,4 @@
-import type { Mutant } from './mutation-tests.js';
+import type { Mutant } from './mutation-tests.ts';
 
 /** A mutant, and the regression test that must fail with it, among others or alone. */
 export interface Row extends Mutant {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { Mutant } from './mutation-tests.js';
+import type { Mutant } from './mutation-tests.ts';
 
 /** The result for one mutant. */
 export interface Verdict {

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Plugin } from 'vitest/config';
 import { createVitest, type TestCase } from 'vitest/node';
-import type { Mutant } from './mutation-tests.js';
-import type { Exhibited } from './run-mutants.js';
+import type { Mutant } from './mutation-tests.ts';
+import type { Exhibited } from './run-mutants.ts';
 
 async function main(folder: string): Promise<void> {
   let input = '';

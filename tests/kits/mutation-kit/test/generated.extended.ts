@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { generateCommand } from '../src/generated/command.js';
+import { generateCommand } from '../src/generated/command.ts';
 
 async function runOn(name: string, ...flags: string[]): Promise<{ code: number; lines: string[] }> {
   const lines: string[] = [];

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { type Mutant, visit } from '../src/index.js';
+import { type Mutant, visit } from '../src/index.ts';
 
 const folder = fileURLToPath(new URL('fixture', import.meta.url));
 const base = { sentence: '', file: 'src/add.ts', killedBy: ['test/add.case.ts'] };

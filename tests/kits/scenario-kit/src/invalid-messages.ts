@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import { isDecodeError } from '@dsys/codec';
 import type { CoreOf, ProtocolTypes } from '@dsys/core';
 import { describe, expect, test } from 'vitest';
-import { flatten } from './flatten.js';
-import type { Envelope, Scenario } from './scenario.js';
-import { crashesOf } from './wrong-numbers.js';
+import { flatten } from './flatten.ts';
+import type { Envelope, Scenario } from './scenario.ts';
+import { crashesOf } from './wrong-numbers.ts';
 
 export type AnyScenario<V extends ProtocolTypes> = Scenario<V, CoreOf<V> & { readonly state: unknown }>;
 

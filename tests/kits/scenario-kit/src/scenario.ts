@@ -4,7 +4,7 @@
  */
 import type { Answer, CoreOf, Input, Output, Protocol, ProtocolTypes, Ref } from '@dsys/core';
 import { MemoryDisk } from '@dsys/wal';
-import { bytesOf, type Environment, ScenarioNode } from './node.js';
+import { bytesOf, type Environment, ScenarioNode } from './node.ts';
 
 /** A message in flight. */
 export interface Envelope<Message> {

@@ -13,7 +13,7 @@ import {
 } from '@dsys/sim';
 import { simMatchers } from '@dsys/sim/vitest';
 import { expect, test } from 'vitest';
-import type { OptionScenario } from './options/index.js';
+import type { OptionScenario } from './options/index.ts';
 
 /** The settings of a run, without the seeds. */
 export type Run = Omit<SimulateSeedsOptions, 'seeds' | 'from'>;

@@ -6,7 +6,7 @@ import { nextUint32, type Random, seededRandom, unit } from '@dsys/core';
 import type { Clock } from '@dsys/core/driver';
 import type { ServiceEnv } from '@dsys/sim';
 import { MemoryDisk, type MemoryStorage, openMemory } from '@dsys/wal';
-import { mbits } from './narrow-links.js';
+import { mbits } from './narrow-links.ts';
 
 type Transport = ServiceEnv['transport'];
 

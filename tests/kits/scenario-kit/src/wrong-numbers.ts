@@ -3,7 +3,7 @@
  * may be a valid message, so the only requirement is that no node throws while the cluster settles.
  */
 import { type ProtocolTypes, SafetyViolation } from '@dsys/core';
-import type { AnyScenario, Table } from './invalid-messages.js';
+import type { AnyScenario, Table } from './invalid-messages.ts';
 
 interface Variant<T> {
   /** The number's path, and its two values. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { regressions } from '../src/recovery/figures.js';
+import { regressions } from '../src/recovery/figures.ts';
 
 const limits = { writeMs: 100, health: ['expected'] };
 

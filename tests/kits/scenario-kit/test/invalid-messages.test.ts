@@ -1,8 +1,8 @@
 /** Checks that the runner for invalid messages detects each kind of effect. */
 import type { Input, Output, Protocol, ProtocolTypes } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { bytesOf, Scenario, textOf } from '../src/index.js';
-import { declaredTypes, effectsOf } from '../src/invalid-messages.js';
+import { bytesOf, Scenario, textOf } from '../src/index.ts';
+import { declaredTypes, effectsOf } from '../src/invalid-messages.ts';
 
 interface Message {
   readonly type: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasKnownStall, isReadStallOfLaggingLeader } from '../src/lasting/known-stalls.js';
+import { hasKnownStall, isReadStallOfLaggingLeader } from '../src/lasting/known-stalls.ts';
 
 const ELECTIONS = { hasElections: true };
 const BALLOTS = { hasBallots: true };

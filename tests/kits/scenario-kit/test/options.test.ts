@@ -1,8 +1,8 @@
 import { outOfRange } from '@dsys/codec';
 import { seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
-import { OptionDraws, optionScenario } from '../src/options/index.js';
-import { type OptionTable, SUPPLIED } from '../src/options/table.js';
+import { OptionDraws, optionScenario } from '../src/options/index.ts';
+import { type OptionTable, SUPPLIED } from '../src/options/table.ts';
 
 interface Options {
   id: string;

@@ -11,15 +11,15 @@ import {
   type Totals,
   toTestSource,
 } from '@dsys/sim';
-import { EXIT } from './bad-input.js';
-import type { Bundle } from './bundle.js';
-import type { Job } from './engine.js';
-import type { Io } from './io.js';
-import type { Options } from './options.js';
-import { reproduceSeed, runJobs } from './pool.js';
-import { startProgress } from './progress.js';
-import { saveRun } from './saved-run.js';
-import type { Place } from './systems.js';
+import { EXIT } from './bad-input.ts';
+import type { Bundle } from './bundle.ts';
+import type { Job } from './engine.ts';
+import type { Io } from './io.ts';
+import type { Options } from './options.ts';
+import { reproduceSeed, runJobs } from './pool.ts';
+import { startProgress } from './progress.ts';
+import { saveRun } from './saved-run.ts';
+import type { Place } from './systems.ts';
 
 /** A seed that broke something, and how to see it again. */
 export interface Failure {

@@ -3,12 +3,12 @@
  * show which bugs go undetected and which fault mixes are ineffective.
  */
 import { faultKinds } from '@dsys/sim';
-import type { Bundle } from './bundle.js';
-import type { Job } from './engine.js';
-import type { Io } from './io.js';
-import { runJobs } from './pool.js';
-import { startProgress } from './progress.js';
-import type { Place } from './systems.js';
+import type { Bundle } from './bundle.ts';
+import type { Job } from './engine.ts';
+import type { Io } from './io.ts';
+import { runJobs } from './pool.ts';
+import { startProgress } from './progress.ts';
+import type { Place } from './systems.ts';
 
 /** One mistake: by column, in how many seeds it was found; null where such a profile is not tolerated. */
 export interface InjectedBug {

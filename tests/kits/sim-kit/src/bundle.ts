@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { BadInput } from './bad-input.js';
-import type { Engine } from './engine.js';
-import type { Place } from './systems.js';
+import { BadInput } from './bad-input.ts';
+import type { Engine } from './engine.ts';
+import type { Place } from './systems.ts';
 
 /** A bundle that has been loaded. */
 export interface Bundle {

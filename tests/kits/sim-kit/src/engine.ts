@@ -32,7 +32,7 @@ import {
   transcriptOf,
   variantOfRun,
 } from '@dsys/sim';
-import { BadInput } from './bad-input.js';
+import { BadInput } from './bad-input.ts';
 
 /** One seed to run. */
 export interface Job {

@@ -1,14 +1,14 @@
 /** `npm run sim`, with its I/O as an argument. */
 import { Command, CommanderError } from 'commander';
-import { BadInput, EXIT } from './bad-input.js';
-import { runBatch } from './batch.js';
-import { bundle } from './bundle.js';
-import type { Io } from './io.js';
-import { replayRun, runSeed } from './one-run.js';
-import { type Given, optionsFrom } from './options.js';
-import { JobError } from './pool.js';
-import { findSystems, systemPlace } from './systems.js';
-import { writeTable } from './table.js';
+import { BadInput, EXIT } from './bad-input.ts';
+import { runBatch } from './batch.ts';
+import { bundle } from './bundle.ts';
+import type { Io } from './io.ts';
+import { replayRun, runSeed } from './one-run.ts';
+import { type Given, optionsFrom } from './options.ts';
+import { JobError } from './pool.ts';
+import { findSystems, systemPlace } from './systems.ts';
+import { writeTable } from './table.ts';
 
 /** Runs it with these arguments. The exit code; never throws for what the caller did wrong. */
 export async function main(argv: readonly string[], io: Io): Promise<number> {

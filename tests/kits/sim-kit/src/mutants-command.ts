@@ -3,13 +3,13 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
-import { BadInput, EXIT } from './bad-input.js';
-import type { Io } from './io.js';
-import { type Control, checkPlaces, control, type Kill, killBySeeds, type Row, readRows } from './mutants.js';
-import { isKilled, linesOf, NOTHING, page, readPage, sharesOf } from './mutation-report.js';
-import { count } from './options.js';
-import { startProgress } from './progress.js';
-import { findSystems } from './systems.js';
+import { BadInput, EXIT } from './bad-input.ts';
+import type { Io } from './io.ts';
+import { type Control, checkPlaces, control, type Kill, killBySeeds, type Row, readRows } from './mutants.ts';
+import { isKilled, linesOf, NOTHING, page, readPage, sharesOf } from './mutation-report.ts';
+import { count } from './options.ts';
+import { startProgress } from './progress.ts';
+import { findSystems } from './systems.ts';
 
 interface Given {
   readonly only?: string;

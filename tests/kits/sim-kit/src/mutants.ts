@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describeInvariant, type SeedReport } from '@dsys/sim';
 import { build, type Plugin } from 'esbuild';
-import { BadInput } from './bad-input.js';
-import { bundleAll } from './bundle.js';
-import type { Job } from './engine.js';
-import type { Io } from './io.js';
-import { JobError, runJobs } from './pool.js';
-import type { Place } from './systems.js';
+import { BadInput } from './bad-input.ts';
+import { bundleAll } from './bundle.ts';
+import type { Job } from './engine.ts';
+import type { Io } from './io.ts';
+import { JobError, runJobs } from './pool.ts';
+import type { Place } from './systems.ts';
 
 /** One of them. */
 export interface Row {

@@ -2,7 +2,7 @@
  * Writes and parses the mutation report, which has one row per mutant. A partial run keeps the other rows, so the
  * report can be built in several runs.
  */
-import { type Control, type Kill, MIN_COVERED_SEEDS, NEVER, type Row } from './mutants.js';
+import { type Control, type Kill, MIN_COVERED_SEEDS, NEVER, type Row } from './mutants.ts';
 
 /** The simulation result for one mutant, as table cells. */
 interface Cells {

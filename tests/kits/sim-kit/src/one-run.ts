@@ -1,12 +1,12 @@
 /** Runs a single seed or replays a saved run. */
 import { describeInvariant, STALLED, Summary, summaryLines } from '@dsys/sim';
-import { BadInput, EXIT } from './bad-input.js';
-import { describe, failureLines, jobOf } from './batch.js';
-import type { Bundle } from './bundle.js';
-import type { Io } from './io.js';
-import type { Options } from './options.js';
-import { readRun } from './saved-run.js';
-import type { Place } from './systems.js';
+import { BadInput, EXIT } from './bad-input.ts';
+import { describe, failureLines, jobOf } from './batch.ts';
+import type { Bundle } from './bundle.ts';
+import type { Io } from './io.ts';
+import type { Options } from './options.ts';
+import { readRun } from './saved-run.ts';
+import type { Place } from './systems.ts';
 
 /** Runs one seed, and prints its trace if that is wanted. The exit code. */
 export async function runSeed(io: Io, place: Place, bundle: Bundle, options: Options): Promise<number> {

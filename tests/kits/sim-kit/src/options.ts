@@ -1,6 +1,6 @@
 /** Validates the command-line options. */
 import { availableParallelism } from 'node:os';
-import { BadInput } from './bad-input.js';
+import { BadInput } from './bad-input.ts';
 
 /** As commander gives it. */
 export interface Given {

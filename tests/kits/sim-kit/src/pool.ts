@@ -1,8 +1,8 @@
 /** Workers with one job each at a time. */
 import { Worker } from 'node:worker_threads';
 import type { ReproducedSeed } from '@dsys/sim';
-import type { Job, Ran, ShrinkProgress } from './engine.js';
-import type { Order, Reply, WorkerStart } from './worker.js';
+import type { Job, Ran, ShrinkProgress } from './engine.ts';
+import type { Order, Reply, WorkerStart } from './worker.ts';
 
 /** The source of jobs and the receiver of their results. */
 export interface PoolOptions {

@@ -1,6 +1,6 @@
 /** How far a batch is: a bar on a terminal, now and then a line elsewhere; on stderr, and only of what takes a while. */
 import { SingleBar } from 'cli-progress';
-import type { Io } from './io.js';
+import type { Io } from './io.ts';
 
 /** See the top of `progress.ts`. */
 export interface Progress {

@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { parseRun, type Run, type TraceEvent } from '@dsys/sim';
-import { BadInput } from './bad-input.js';
-import type { Io } from './io.js';
+import { BadInput } from './bad-input.ts';
+import type { Io } from './io.ts';
 
 /** Saves it with what happened in it, which `dsys trace` draws; the file's name from the root. */
 export function saveRun(io: Io, name: string, run: Run, trace: readonly TraceEvent[]): string {

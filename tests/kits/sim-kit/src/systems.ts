@@ -1,7 +1,7 @@
 /** Where systems are, and what they are called. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { BadInput } from './bad-input.js';
+import { BadInput } from './bad-input.ts';
 
 /** A file that exports a system. */
 export interface Place {

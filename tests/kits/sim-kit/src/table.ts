@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { EXIT } from './bad-input.js';
-import { type InjectedBug, page, tryVariants } from './bug-variants.js';
-import { bundle } from './bundle.js';
-import type { Io } from './io.js';
-import type { Options } from './options.js';
-import type { Place } from './systems.js';
+import { EXIT } from './bad-input.ts';
+import { type InjectedBug, page, tryVariants } from './bug-variants.ts';
+import { bundle } from './bundle.ts';
+import type { Io } from './io.ts';
+import type { Options } from './options.ts';
+import type { Place } from './systems.ts';
 
 /** Operations after which faults end: most runs are over before by time. */
 export const TABLE_OPERATIONS = 300;

@@ -1,7 +1,7 @@
 /** The entry point of a bundle. In a worker, it runs jobs one at a time until it is stopped. */
 import { isMainThread, parentPort, workerData } from 'node:worker_threads';
 import type { ReproducedSeed } from '@dsys/sim';
-import { Engine, type Job, type Ran } from './engine.js';
+import { Engine, type Job, type Ran } from './engine.ts';
 
 /** To a worker. */
 export type Order = { readonly type: 'run' | 'catch'; readonly job: Job };

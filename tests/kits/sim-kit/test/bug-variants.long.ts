@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { columns, type InjectedBug } from '../src/bug-variants.js';
-import { main } from '../src/index.js';
+import { columns, type InjectedBug } from '../src/bug-variants.ts';
+import { main } from '../src/index.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const page = readFileSync(join(root, 'docs/injected-bugs.md'), 'utf8');

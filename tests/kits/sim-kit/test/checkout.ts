@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { type Io, main, mutantsCommand } from '../src/index.js';
+import { type Io, main, mutantsCommand } from '../src/index.ts';
 
 /** The result of one command. */
 export interface Called {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { Checkout } from './checkout.js';
+import { Checkout } from './checkout.ts';
 
 /** Runs are short, because only the command is under test. */
 const BRIEF = `import { OPTIONS } from 'SIM/test/systems/all.js';\n`;

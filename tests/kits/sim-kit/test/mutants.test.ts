@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { Checkout } from './checkout.js';
+import { Checkout } from './checkout.ts';
 
 /** A lock with fencing, and mutants that break it, hang it or change nothing. */
 const checkout = new Checkout({

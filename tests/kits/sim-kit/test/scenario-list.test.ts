@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ROOT } from '../../../../scripts/check/program.js';
-import { listFiles } from '../../../../scripts/check/workspace.js';
-import { findSystems } from '../src/systems.js';
+import { ROOT } from '../../../../scripts/check/program.ts';
+import { listFiles } from '../../../../scripts/check/workspace.ts';
+import { findSystems } from '../src/systems.ts';
 
 const SCENARIO_FILE = /\.systems?\.ts$|(\/sim|^examples\/.*)\/system\.ts$/;
 

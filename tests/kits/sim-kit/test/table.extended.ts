@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { columns, page } from '../src/bug-variants.js';
-import { Checkout } from './checkout.js';
+import { columns, page } from '../src/bug-variants.ts';
+import { Checkout } from './checkout.ts';
 
 /** Fails at the first operation, whatever happens: each seed of each column is found. */
 const checkout = new Checkout({

@@ -10,7 +10,7 @@ import { GuavaBloomFilter } from '@dsys/bloom/guava';
 import * as lean from '@dsys/bloom/lean';
 import { parquetBitCount } from '@dsys/bloom/parquet';
 import { RedisBloomFilter } from '@dsys/bloom/redisbloom';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const items = { expected: 100, falsePositiveRate: 0.01 };
 const reserved = { errorRate: 0.01, capacity: 10 };

@@ -11,7 +11,7 @@ import {
   registerWorkload,
   setWorkload,
 } from '@dsys/chaos';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const command = () => [process.execPath, '--version'];
 const idle = { command, autoStart: false };

@@ -10,8 +10,8 @@ import {
   worldSystem,
 } from '@dsys/check';
 import { World } from '@dsys/sim';
-import type { Rows } from './rows.js';
-import { system } from './sim.js';
+import type { Rows } from './rows.ts';
+import { system } from './sim.ts';
 
 const still = { initial: () => [0], next: () => [] };
 

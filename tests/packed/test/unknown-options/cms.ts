@@ -10,7 +10,7 @@ import {
 import { DataSketchesCountMin } from '@dsys/cms/datasketches';
 import * as lean from '@dsys/cms/lean';
 import { RedisBloomCountMin } from '@dsys/cms/redisbloom';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const shape = { width: 64, depth: 3 };
 const error = { epsilon: 0.1, delta: 0.01 };

@@ -1,6 +1,6 @@
 import { ByteWriter, openEnvelope, resolveOptions, sealEnvelope } from '@dsys/codec';
 import { checkCodec, codecLaws } from '@dsys/codec/testing';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const kind = { kind: 'x', version: 1 };
 const bytes = Uint8Array.of(1);

@@ -16,7 +16,7 @@ import { testCluster } from '@dsys/raft/service-testing';
 import { testShardedCluster } from '@dsys/raft/shards-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const IMPLEMENTED = 'Users implement it.';
 const NO_OPTIONS = 'Its parameters are state and results, not options.';

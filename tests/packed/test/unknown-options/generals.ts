@@ -16,7 +16,7 @@ import {
   signedMessages,
   toProtocol,
 } from '@dsys/generals';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const kings = phaseKing({ traitors: 1 });
 const nodes = ['n1', 'n2', 'n3', 'n4'];

@@ -1,5 +1,5 @@
 import { xxh32Stream, xxh64Stream } from '@dsys/hash/stream';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 export const rows: Rows = {
   '/stream xxh32Stream': (unknown) => xxh32Stream([], unknown),

@@ -2,7 +2,7 @@ import { bounded, diff, Maglev, MigrationPlan, Rendezvous, Ring, RingManager } f
 import * as compat from '@dsys/hashring/compat';
 import * as lean from '@dsys/hashring/lean';
 import { openPool } from '@dsys/hashring/pool';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const nodes = ['a', 'b'];
 const ring = Ring.of(nodes);

@@ -4,7 +4,7 @@ import { hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '@dsys/hll/hash4j';
 import * as lean from '@dsys/hll/lean';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 export const rows: Rows = {
   'CoreHyperLogLog.create': (unknown) => lean.HyperLogLog.create(unknown),

@@ -4,8 +4,8 @@ import { distribute } from '@dsys/kv/distribute';
 import { connectKv, type EtcdClient } from '@dsys/kv/etcd-client';
 import { checkEtcdServerOptions, serveEtcd, startTestEtcd } from '@dsys/kv/etcd-server';
 import { openKvIn, testKvCluster } from '@dsys/kv/testing';
-import { selfSignedCertificate } from '../../../../apps/cli/src/commands/pbft/certificate.js';
-import type { Rows } from './rows.js';
+import { selfSignedCertificate } from '../../../../apps/cli/src/commands/pbft/certificate.ts';
+import type { Rows } from './rows.ts';
 
 type Call<T> = (target: T, unknown: object) => unknown;
 

@@ -8,7 +8,7 @@ import { testShardedCluster } from '@dsys/paxos/shards-testing';
 import { mockCasUpgrade, mockLogUpgrade, mockUpgrade } from '@dsys/paxos/upgrade-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const INSTANCE = { name: 'c', acceptors: ['n1'] };
 const MEMBER = { id: 'n1', address: 'n1' };

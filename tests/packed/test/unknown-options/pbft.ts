@@ -12,7 +12,7 @@ import { testCluster } from '@dsys/pbft/service-testing';
 import { mockUpgrade } from '@dsys/pbft/upgrade-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const keyOf = (n: number) => SigningKey.from(new Uint8Array(32).fill(n));
 const publicKeyOf = (n: number) => `${keyOf(n).publicKey}`;

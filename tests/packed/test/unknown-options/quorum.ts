@@ -11,7 +11,7 @@ import { type QuorumTestCluster, testCluster } from '@dsys/quorum/service-testin
 import { mockUpgrade } from '@dsys/quorum/upgrade-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const VALUE = Uint8Array.of(1);
 const prefixes = { counter: 'counter', set: 'set', map: 'map' } as const;

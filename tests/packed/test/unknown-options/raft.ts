@@ -8,7 +8,7 @@ import { testShardedCluster } from '@dsys/raft/shards-testing';
 import { mockUpgrade } from '@dsys/raft/upgrade-testing';
 import { memoryNetwork } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const GROUP = { cluster: 'c' };
 const MEMBER = { id: 'n1', incarnation: 1, address: 'n1' };

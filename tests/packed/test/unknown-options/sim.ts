@@ -1,6 +1,6 @@
 import { seededRandom } from '@dsys/core';
 import * as sim from '@dsys/sim';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const workload = { next: () => null, describe: () => ({ f: 'get' }) };
 const core = { step: () => [], deadline: () => null, clone: () => core, fingerprint: () => '' };

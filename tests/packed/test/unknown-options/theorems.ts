@@ -10,7 +10,7 @@ import {
   runStoreScenario,
   valency,
 } from '@dsys/theorems';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const flipper = { initial: () => [0], next: (n: number) => [{ action: 'flip', state: 1 - n }] };
 const loop = { from: 0, path: [], loop: ['flip', 'flip'] };

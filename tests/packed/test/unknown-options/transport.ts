@@ -13,8 +13,8 @@ import { openMessagePorts } from '@dsys/transport/message-port';
 import { openNats } from '@dsys/transport/nats';
 import { openTcp } from '@dsys/transport/tcp';
 import { openWebSocket } from '@dsys/transport/websocket';
-import { selfSignedCertificate } from '../../../../apps/cli/src/commands/pbft/certificate.js';
-import type { Rows } from './rows.js';
+import { selfSignedCertificate } from '../../../../apps/cli/src/commands/pbft/certificate.ts';
+import type { Rows } from './rows.ts';
 
 const { signal } = new AbortController();
 const transport = () => memoryNetwork().join('a');

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { inspectLog, openLog } from '@dsys/wal/file';
-import type { Rows } from './rows.js';
+import type { Rows } from './rows.ts';
 
 const records = [Uint8Array.of(1)];
 

@@ -1,6 +1,6 @@
 /** Commands and queries that break the rules of `replicate()`. */
 import { expect } from 'vitest';
-import { add, COUNTER, depthOf, PLAN, refuse, row, type Untyped, withCommands } from './workbench.js';
+import { add, COUNTER, depthOf, PLAN, refuse, row, type Untyped, withCommands } from './workbench.ts';
 
 export const COMMAND_ROWS = [
   row('a command returns the next state', 'warned', async (bench) => {

@@ -1,6 +1,6 @@
 /** A command that is not deterministic runs all the time, so the members diverge again after each repair. */
 import { expect } from 'vitest';
-import { row, type Untyped, type Workbench, withCommands } from './workbench.js';
+import { row, type Untyped, type Workbench, withCommands } from './workbench.ts';
 
 const order = ({ items }: Untyped, number: number) => number > 0 && items.push({ number, id: crypto.randomUUID() });
 const orderV2 = ({ items }: Untyped, number: number) => items.push({ number, id: number });

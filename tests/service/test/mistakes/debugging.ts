@@ -1,6 +1,6 @@
 /** Bugs in a command, on all three protocols. Endless loops need real processes, and are in `poison-calls.extended.ts`. */
 import { expect } from 'vitest';
-import { add, codeIn, depthOf, row, type Untyped, withCommands } from './workbench.js';
+import { add, codeIn, depthOf, row, type Untyped, withCommands } from './workbench.ts';
 
 export const DEBUGGING_ROWS = [
   row('a function that a command calls has a misspelt field', 'warned', async (bench) => {

@@ -2,7 +2,7 @@
 
 import { HyperLogLog } from '@dsys/hll';
 import { expect } from 'vitest';
-import { add, COUNTER, migrationIn, refuse, row, type Untyped, type Workbench, withCommands } from './workbench.js';
+import { add, COUNTER, migrationIn, refuse, row, type Untyped, type Workbench, withCommands } from './workbench.ts';
 
 const double = (state: Untyped, n: number) => add(state, 2 * n);
 const migrating = (migrate: (state: Untyped) => unknown) => ({

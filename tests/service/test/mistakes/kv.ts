@@ -1,7 +1,7 @@
 /** Mistakes in the use of the key-value store. */
 import { testKvCluster } from '@dsys/kv/testing';
 import { expect } from 'vitest';
-import { refuse, row, type Untyped, type Workbench } from './workbench.js';
+import { refuse, row, type Untyped, type Workbench } from './workbench.ts';
 
 async function start(bench: Workbench): Promise<Untyped> {
   const kv = bench.adopt(await testKvCluster(bench.options)).member('n1');

@@ -1,6 +1,6 @@
 /** Mistakes in PBFT's service. */
 import { expect } from 'vitest';
-import { add, COUNTER, codeIn, depthOf, PLAN, refuse, row, type Untyped, withCommands } from './workbench.js';
+import { add, COUNTER, codeIn, depthOf, PLAN, refuse, row, type Untyped, withCommands } from './workbench.ts';
 
 /** Adds 3 in three slots, and returns the count. */
 async function passCheckpoint(db: Untyped): Promise<number> {

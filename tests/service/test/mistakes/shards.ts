@@ -2,7 +2,7 @@
 
 import { testShardedCluster } from '@dsys/raft/shards-testing';
 import { expect } from 'vitest';
-import { migrationIn, refuse, row, type Untyped, type Workbench } from './workbench.js';
+import { migrationIn, refuse, row, type Untyped, type Workbench } from './workbench.ts';
 
 const deposit = ([account]: Untyped, cents: number) => (account.cents += cents);
 const bankWith = (commands: object = {}) => ({

@@ -5,7 +5,7 @@ import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
 import { expect, onTestFinished, vi } from 'vitest';
-import { IDS, virtualTime } from '../virtual-cluster.js';
+import { IDS, virtualTime } from '../virtual-cluster.ts';
 
 /** The rows are written like JavaScript, because the compiler would catch some of their mistakes. */
 // biome-ignore lint/suspicious/noExplicitAny: see above.

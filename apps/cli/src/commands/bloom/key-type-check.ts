@@ -6,10 +6,10 @@
  * first lines have far more of those than the filter's false positive rate explains.
  */
 import type { BloomFilter } from '@dsys/bloom';
-import { usageError } from '../../shared/exit.js';
-import { type KeyValue, parseKey } from '../../shared/key.js';
-import { type PackedLines, unpack } from '../../shared/packed-lines.js';
-import { count } from '../../shared/table.js';
+import { usageError } from '../../shared/exit.ts';
+import { type KeyValue, parseKey } from '../../shared/key.ts';
+import { type PackedLines, unpack } from '../../shared/packed-lines.ts';
+import { count } from '../../shared/table.ts';
 
 const SAMPLE_LINES = 1_000;
 /** The highest probability of a refusal that is caused by false positives. */

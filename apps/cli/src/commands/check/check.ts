@@ -13,18 +13,18 @@ import {
 } from '@dsys/check';
 import { type FileEvent, htmlPage, type Section } from '@dsys/drawing';
 import { type Command, Option } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { checkOutput } from '../../shared/file.js';
-import { htmlOption, writeHtml } from '../../shared/html.js';
-import { showText } from '../../shared/key.js';
-import { Source } from '../../shared/source.js';
-import { count } from '../../shared/table.js';
-import { reportLinearizability } from './linearizability.js';
-import { isJson, readHistory } from './read-history.js';
-import type { Report } from './report.js';
-import { reportIsolation } from './transactions.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { checkOutput } from '../../shared/file.ts';
+import { htmlOption, writeHtml } from '../../shared/html.ts';
+import { showText } from '../../shared/key.ts';
+import { Source } from '../../shared/source.ts';
+import { count } from '../../shared/table.ts';
+import { reportLinearizability } from './linearizability.ts';
+import { isJson, readHistory } from './read-history.ts';
+import type { Report } from './report.ts';
+import { reportIsolation } from './transactions.ts';
 
 interface Options {
   readonly model: string;

@@ -1,8 +1,8 @@
 /** Draws a verdict. */
 import { type HistoryEvent, type Model, type Operation, operationsOf, type Verdict } from '@dsys/check';
 import { layOut, type Placed, pictureOf, type Section, timeLineShape, verdictSentence } from '@dsys/drawing';
-import { count, plural } from '../../shared/table.js';
-import { witnessText } from './witness.js';
+import { count, plural } from '../../shared/table.ts';
+import { witnessText } from './witness.ts';
 
 /** Maximum number of operations in a drawing. More would be unreadable. */
 const MAX_DRAWN = 300;

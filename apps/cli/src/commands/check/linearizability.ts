@@ -1,13 +1,13 @@
 /** `dsys check` for the models of a linearizable object. */
 import { type HistoryEvent, LinearizabilitySearch, type Model, type Verdict, type Witness } from '@dsys/check';
-import type { Context } from '../../shared/context.js';
-import { isHeapNearlyFull, largerHeapHint } from '../../shared/heap.js';
-import { showText } from '../../shared/key.js';
-import { startProgress } from '../../shared/progress.js';
-import { count, plural } from '../../shared/table.js';
-import { sectionOf } from './drawing.js';
-import type { Report } from './report.js';
-import { unexplainedText, verdictJson, witnessText } from './witness.js';
+import type { Context } from '../../shared/context.ts';
+import { isHeapNearlyFull, largerHeapHint } from '../../shared/heap.ts';
+import { showText } from '../../shared/key.ts';
+import { startProgress } from '../../shared/progress.ts';
+import { count, plural } from '../../shared/table.ts';
+import { sectionOf } from './drawing.ts';
+import type { Report } from './report.ts';
+import { unexplainedText, verdictJson, witnessText } from './witness.ts';
 
 /** Number of steps between two checks of Ctrl-C and the heap. */
 const SLICE = 50_000;

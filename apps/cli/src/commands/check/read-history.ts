@@ -1,11 +1,11 @@
 import { HistoryReader, type ReadHistory } from '@dsys/drawing';
 import { parseEDNString } from 'edn-data';
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import { HeapBudget } from '../../shared/heap.js';
-import { LineReader } from '../../shared/lines.js';
-import { startProgress } from '../../shared/progress.js';
-import type { Source } from '../../shared/source.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import { HeapBudget } from '../../shared/heap.ts';
+import { LineReader } from '../../shared/lines.ts';
+import { startProgress } from '../../shared/progress.ts';
+import type { Source } from '../../shared/source.ts';
 
 const MAX_BYTES = 512 * 2 ** 20;
 /** A client's value may be long, but an endless line must not fill the memory. */

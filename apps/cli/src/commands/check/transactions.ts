@@ -1,10 +1,10 @@
 /** `dsys check --model list-append`. */
 import { checkTransactions, type HistoryEvent, type TransactionOptions } from '@dsys/check';
 import { anomalySection, anomalyText, type Section } from '@dsys/drawing';
-import type { Context } from '../../shared/context.js';
-import { showText } from '../../shared/key.js';
-import { count, plural } from '../../shared/table.js';
-import type { Report } from './report.js';
+import type { Context } from '../../shared/context.ts';
+import { showText } from '../../shared/key.ts';
+import { count, plural } from '../../shared/table.ts';
+import type { Report } from './report.ts';
 
 /** Checks a history against an isolation level. */
 export function reportIsolation(

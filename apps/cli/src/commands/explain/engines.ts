@@ -6,8 +6,8 @@ import { RedisBloomCountMin } from '@dsys/cms/redisbloom';
 import { DataSketchesHyperLogLog } from '@dsys/hll/datasketches';
 import { PostgresHyperLogLog } from '@dsys/hll/postgres';
 import { RedisHyperLogLog } from '@dsys/hll/redis';
-import { percent } from '../../shared/table.js';
-import { cardinality, type Explanation, exactly, type Format } from './explanation.js';
+import { percent } from '../../shared/table.ts';
+import { cardinality, type Explanation, exactly, type Format } from './explanation.ts';
 
 const beginsWith = (bytes: Uint8Array, text: string): boolean =>
   Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, text.length)).toString('latin1') === text;

@@ -9,10 +9,10 @@ import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCou
 import { ByteReader, openEnvelope, peekEnvelope, readString } from '@dsys/codec';
 import { Ring, type RingDialect } from '@dsys/hashring';
 import { HyperLogLog, UltraLogLog } from '@dsys/hll';
-import { shellWord } from '../../shared/shell-word.js';
-import { percent } from '../../shared/table.js';
-import { dialectOf } from '../ring/dialect-names.js';
-import { cardinality, type Explanation, exactly, type Format } from './explanation.js';
+import { shellWord } from '../../shared/shell-word.ts';
+import { percent } from '../../shared/table.ts';
+import { dialectOf } from '../ring/dialect-names.ts';
+import { cardinality, type Explanation, exactly, type Format } from './explanation.ts';
 
 const CAN_MERGE = 'It merges only with sketches of the same parameters, since it keeps hashes and not keys.';
 

@@ -1,16 +1,16 @@
 import { NpmFormatError } from '@dsys/bloom/npm-bloom-filters';
 import type { Command } from 'commander';
-import { type CommandSpec, makeCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { type CommandError, EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { peekSource } from '../../shared/peek.js';
-import { decoded, MAX_SKETCH_BYTES } from '../../shared/sketch-file.js';
-import { Source } from '../../shared/source.js';
-import { byteSize } from '../../shared/table.js';
-import { engines } from './engines.js';
-import { envelopes } from './envelopes.js';
-import type { Explanation, Format } from './explanation.js';
+import { type CommandSpec, makeCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { type CommandError, EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { peekSource } from '../../shared/peek.ts';
+import { decoded, MAX_SKETCH_BYTES } from '../../shared/sketch-file.ts';
+import { Source } from '../../shared/source.ts';
+import { byteSize } from '../../shared/table.ts';
+import { engines } from './engines.ts';
+import { envelopes } from './envelopes.ts';
+import type { Explanation, Format } from './explanation.ts';
 
 /** `dsys explain`: describes the stored structures of all packages. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

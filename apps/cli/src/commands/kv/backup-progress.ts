@@ -1,6 +1,6 @@
 import type { BackupProgress } from '@dsys/kv';
-import type { Context } from '../../shared/context.js';
-import { type Progress, startProgress } from '../../shared/progress.js';
+import type { Context } from '../../shared/context.ts';
+import { type Progress, startProgress } from '../../shared/progress.ts';
 
 /** Runs a restore or an export, with one progress bar per phase. Later reports are ignored. */
 export async function withBackupProgress<T>(

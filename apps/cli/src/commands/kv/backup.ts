@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { refuseExisting, saveFile } from '../../shared/backup-file.js';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { byteSize } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { writeDocument } from './output.js';
+import { refuseExisting, saveFile } from '../../shared/backup-file.ts';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { byteSize } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { writeDocument } from './output.ts';
 
 /** The first chunk arrives only after the member has written a snapshot. */
 const TIMEOUT_SECONDS = 120;

@@ -4,9 +4,9 @@
  */
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { Io } from '../../shared/io.js';
-import { commandErrorOf, type Flags } from './errors.js';
-import type { Log } from './running.js';
+import type { Io } from '../../shared/io.ts';
+import { commandErrorOf, type Flags } from './errors.ts';
+import type { Log } from './running.ts';
 
 const POLL_MS = 1_000;
 

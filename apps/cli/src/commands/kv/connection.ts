@@ -1,12 +1,12 @@
 /** The connection of the commands that use an endpoint. */
 import { type ConnectOptions, connectKv, type EtcdClient } from '@dsys/kv/etcd-client';
 import { Option } from 'commander';
-import { grouped, listOption, numberOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { CommandError, EXIT, usageError } from '../../shared/exit.js';
-import { readPemFiles } from '../../shared/pem-files.js';
-import { secretFrom } from './credentials.js';
-import { commandErrorOf, type Flags } from './errors.js';
+import { grouped, listOption, numberOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { CommandError, EXIT, usageError } from '../../shared/exit.ts';
+import { readPemFiles } from '../../shared/pem-files.ts';
+import { secretFrom } from './credentials.ts';
+import { commandErrorOf, type Flags } from './errors.ts';
 
 export interface ConnectionOptions {
   readonly endpoints?: readonly string[];

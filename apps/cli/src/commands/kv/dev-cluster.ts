@@ -2,11 +2,11 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { DevMember, type DevObserver, HOST, isPortTaken } from './dev-member.js';
-import { logOf } from './running.js';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { DevMember, type DevObserver, HOST, isPortTaken } from './dev-member.ts';
+import { logOf } from './running.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 const MAX_ATTEMPTS = 5;

@@ -1,15 +1,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { table } from '../../shared/table.js';
-import { DEFAULT_PORT, ENDPOINTS_VARIABLE } from './connection.js';
-import { DevCluster, USAGE } from './dev-cluster.js';
-import { writeDocument } from './output.js';
-import { startErrorOf } from './serve.js';
-import { typedLines } from './typed-lines.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { table } from '../../shared/table.ts';
+import { DEFAULT_PORT, ENDPOINTS_VARIABLE } from './connection.ts';
+import { DevCluster, USAGE } from './dev-cluster.ts';
+import { writeDocument } from './output.ts';
+import { startErrorOf } from './serve.ts';
+import { typedLines } from './typed-lines.ts';
 
 /** `dsys kv dev`: runs a temporary cluster in this process. */
 export const devCommand: CommandSpec<{ readonly port: number }> = {

@@ -1,6 +1,6 @@
 /** Turns the library's errors into the command's. */
 import { KvError, NotApplied, OutcomeUnknown } from '@dsys/kv';
-import { inputError, usageError } from '../../shared/exit.js';
+import { inputError, usageError } from '../../shared/exit.ts';
 
 /** The flag for each option of the library, and a hint in terms of flags if the library's message names other options. */
 export type Flags = Readonly<Record<string, string | readonly [flag: string, hint: string]>>;

@@ -1,8 +1,8 @@
 /** etcd's flags for `dsys kv serve` (https://etcd.io/docs/v3.5/op-guide/configuration). `--help` hides them. */
 import { type Command, Option } from 'commander';
-import type { Context } from '../../shared/context.js';
-import { usageError } from '../../shared/exit.js';
-import { RESTRICTIONS, remedyFor } from './etcd-restrictions.js';
+import type { Context } from '../../shared/context.ts';
+import { usageError } from '../../shared/exit.ts';
+import { RESTRICTIONS, remedyFor } from './etcd-restrictions.ts';
 
 /** Our flag for each of etcd's, and the conversion of its value. */
 export const EQUIVALENTS: Readonly<Record<string, readonly [flag: string, convert?: (text: string) => string]>> = {

@@ -1,6 +1,6 @@
 /** The settings that restrict access to etcd. A member must not start with less protection than they ask for. */
-import type { Io } from '../../shared/io.js';
-import { SECRET_VARIABLE, type ServeOptions } from './serve-options.js';
+import type { Io } from '../../shared/io.ts';
+import { SECRET_VARIABLE, type ServeOptions } from './serve-options.ts';
 
 /** Returns the remedy, or null if the options provide what the setting's value asks for. */
 type Rule = (value: string, options: ServeOptions, env: Io['env']) => string | null;

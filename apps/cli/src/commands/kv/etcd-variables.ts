@@ -1,10 +1,10 @@
 /** The `ETCD_*` variables. They configure nothing here, and their values are never printed. */
-import type { Context } from '../../shared/context.js';
-import { usageError } from '../../shared/exit.js';
-import { EQUIVALENTS } from './etcd-flags.js';
-import { remedyFor } from './etcd-restrictions.js';
-import type { Log } from './running.js';
-import { type ServeOptions, serveOptions } from './serve-options.js';
+import type { Context } from '../../shared/context.ts';
+import { usageError } from '../../shared/exit.ts';
+import { EQUIVALENTS } from './etcd-flags.ts';
+import { remedyFor } from './etcd-restrictions.ts';
+import type { Log } from './running.ts';
+import { type ServeOptions, serveOptions } from './serve-options.ts';
 
 /** Warns about each variable, and throws if one of them asks for protection that the flags do not provide. */
 export function checkEtcdVariables({ io }: Context, options: ServeOptions, log: Log): void {

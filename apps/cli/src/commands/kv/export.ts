@@ -1,13 +1,13 @@
 import { Readable } from 'node:stream';
 import { exportEtcdSnapshot, WrongBackup } from '@dsys/kv';
-import { refuseExisting, saveFile } from '../../shared/backup-file.js';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { cannotRead } from '../../shared/file.js';
-import { byteSize, count, plural } from '../../shared/table.js';
-import { verifiedLength } from './backup.js';
-import { withBackupProgress } from './backup-progress.js';
-import { writeDocument } from './output.js';
+import { refuseExisting, saveFile } from '../../shared/backup-file.ts';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { cannotRead } from '../../shared/file.ts';
+import { byteSize, count, plural } from '../../shared/table.ts';
+import { verifiedLength } from './backup.ts';
+import { withBackupProgress } from './backup-progress.ts';
+import { writeDocument } from './output.ts';
 
 /** `dsys kv export`: converts a backup into etcd's snapshot format. */
 export const exportCommand: CommandSpec<object> = {

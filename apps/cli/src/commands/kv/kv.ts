@@ -1,19 +1,19 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { repairCommandOf } from '../log/repair.js';
-import { RAFT } from '../raft/operators.js';
-import { backupCommand } from './backup.js';
-import { devCommand } from './dev.js';
-import { exportCommand } from './export.js';
-import { leasesCommand } from './leases.js';
-import { addMemberCommand, membersCommand, promoteCommand, removeCommand } from './members.js';
-import { getCommand, watchCommand } from './read.js';
-import { jobsCommand, locksCommand, servicesCommand } from './recipes.js';
-import { restoreCommand } from './restore.js';
-import { serveCommand } from './serve.js';
-import { statusCommand } from './status.js';
-import { delCommand, putCommand } from './write.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { repairCommandOf } from '../log/repair.ts';
+import { RAFT } from '../raft/operators.ts';
+import { backupCommand } from './backup.ts';
+import { devCommand } from './dev.ts';
+import { exportCommand } from './export.ts';
+import { leasesCommand } from './leases.ts';
+import { addMemberCommand, membersCommand, promoteCommand, removeCommand } from './members.ts';
+import { getCommand, watchCommand } from './read.ts';
+import { jobsCommand, locksCommand, servicesCommand } from './recipes.ts';
+import { restoreCommand } from './restore.ts';
+import { serveCommand } from './serve.ts';
+import { statusCommand } from './status.ts';
+import { delCommand, putCommand } from './write.ts';
 
 /** `dsys kv …`: runs members of `@dsys/kv`, and uses any endpoint that speaks etcd's v3 API. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

@@ -1,11 +1,11 @@
 import type { LeaseStatus } from '@dsys/kv';
 import type { EtcdClient } from '@dsys/kv/etcd-client';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { keyJson, showKey } from '../../shared/key.js';
-import { type Column, count, table } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { hexOf, writeDocument } from './output.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { keyJson, showKey } from '../../shared/key.ts';
+import { type Column, count, table } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { hexOf, writeDocument } from './output.ts';
 
 type Lease = LeaseStatus & { readonly lease: string };
 

@@ -5,7 +5,7 @@
  * - At its advertised client URL, which also works with etcd, and if the endpoints are cut off.
  */
 import { connectKv, type EtcdClient, type EtcdMember, type MemberStatus } from '@dsys/kv/etcd-client';
-import type { ClientSettings } from './connection.js';
+import type { ClientSettings } from './connection.ts';
 
 export type Reading = { readonly url: string } & (
   | { readonly status: MemberStatus }

@@ -1,13 +1,13 @@
 import type { EtcdClient, EtcdMember } from '@dsys/kv/etcd-client';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, usageError } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { table } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { hexOf, writeDocument } from './output.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, usageError } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { table } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { hexOf, writeDocument } from './output.ts';
 
 /** A change may wait for the leader to notice that a member is down, and for an election. */
 const CHANGE_TIMEOUT_SECONDS = 30;

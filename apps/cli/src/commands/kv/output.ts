@@ -1,7 +1,7 @@
 /** Keys and values are any bytes, which other people wrote. No control character in them reaches a terminal. */
 import type { Entry } from '@dsys/kv';
-import type { Context } from '../../shared/context.js';
-import { keyJson, showKey } from '../../shared/key.js';
+import type { Context } from '../../shared/context.ts';
+import { keyJson, showKey } from '../../shared/key.ts';
 
 export const showBytes = (bytes: Uint8Array): string => showKey(bytes, Number.POSITIVE_INFINITY);
 

@@ -1,10 +1,10 @@
 import { Compacted, type Entry, type WatchEvent } from '@dsys/kv';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { keyJson, showLines, showText } from '../../shared/key.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { entryJson, showBytes, writeDocument } from './output.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { keyJson, showLines, showText } from '../../shared/key.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { entryJson, showBytes, writeDocument } from './output.ts';
 
 interface GetOptions extends ConnectionOptions {
   readonly prefix?: true;

@@ -1,11 +1,11 @@
 /** Shows the jobs, locks and services in a store. Other programs wrote their names and records, so all text is escaped. */
 import type { ContenderInfo, JobInfo, LockInfo, ServiceInfo } from '@dsys/kv';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showKey, showText } from '../../shared/key.js';
-import { table } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { entryJson, hexOf, writeDocument } from './output.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showKey, showText } from '../../shared/key.ts';
+import { table } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { entryJson, hexOf, writeDocument } from './output.ts';
 
 const PREFIX = ['[prefix]', 'scan only the keys with this prefix, which is faster in a large store'] as const;
 const NONE = '–';

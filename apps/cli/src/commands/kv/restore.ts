@@ -1,15 +1,15 @@
 import { restoreKv, WrongBackup } from '@dsys/kv';
 import { Option } from 'commander';
-import { type CommandSpec, grouped } from '../../shared/command.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { cannotRead } from '../../shared/file.js';
-import { showText } from '../../shared/key.js';
-import { shellWord } from '../../shared/shell-word.js';
-import { byteSize, count, plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import { withBackupProgress } from './backup-progress.js';
-import { commandErrorOf } from './errors.js';
-import { writeDocument } from './output.js';
+import { type CommandSpec, grouped } from '../../shared/command.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { cannotRead } from '../../shared/file.ts';
+import { showText } from '../../shared/key.ts';
+import { shellWord } from '../../shared/shell-word.ts';
+import { byteSize, count, plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import { withBackupProgress } from './backup-progress.ts';
+import { commandErrorOf } from './errors.ts';
+import { writeDocument } from './output.ts';
 
 interface RestoreOptions {
   readonly cluster: string;

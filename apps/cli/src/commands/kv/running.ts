@@ -1,8 +1,8 @@
 /** The log and the life cycle of a server. A closed output pipe does not stop a server; only a signal does. */
 import type { KvMember, KvOptions } from '@dsys/kv';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { escapeJson, showText } from '../../shared/key.js';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { escapeJson, showText } from '../../shared/key.ts';
 
 export type Log = Extract<KvOptions['log'], (...args: never[]) => unknown>;
 type Level = Parameters<Log>[0];

@@ -2,17 +2,17 @@
 import type { KvOptions } from '@dsys/kv';
 import type { EtcdServerOptions, EtcdServerTls } from '@dsys/kv/etcd-server';
 import { Option } from 'commander';
-import { grouped, integerOption, listOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { usageError } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { checkSingleMember } from '../../shared/member-text.js';
-import { TOKEN_VARIABLE } from '../../shared/operators.js';
-import { readPemFiles } from '../../shared/pem-files.js';
-import { secretsIn } from '../../shared/secret-file.js';
-import { readText } from '../../shared/text-file.js';
-import { DEFAULT_ENDPOINT } from './connection.js';
-import type { Flags } from './errors.js';
+import { grouped, integerOption, listOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { usageError } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { checkSingleMember } from '../../shared/member-text.ts';
+import { TOKEN_VARIABLE } from '../../shared/operators.ts';
+import { readPemFiles } from '../../shared/pem-files.ts';
+import { secretsIn } from '../../shared/secret-file.ts';
+import { readText } from '../../shared/text-file.ts';
+import { DEFAULT_ENDPOINT } from './connection.ts';
+import type { Flags } from './errors.ts';
 
 export interface ServeOptions {
   readonly cluster: string;

@@ -1,14 +1,14 @@
 import { type KvMember, openKv, StartupFailed } from '@dsys/kv';
 import { checkEtcdServerOptions, serveEtcd } from '@dsys/kv/etcd-server';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { CertificateReloader } from './certificate-reload.js';
-import { commandErrorOf, type Flags } from './errors.js';
-import { addEtcdFlags } from './etcd-flags.js';
-import { checkEtcdVariables } from './etcd-variables.js';
-import { writeDocument } from './output.js';
-import { logOf, recoveryHintOf, untilStopped } from './running.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { CertificateReloader } from './certificate-reload.ts';
+import { commandErrorOf, type Flags } from './errors.ts';
+import { addEtcdFlags } from './etcd-flags.ts';
+import { checkEtcdVariables } from './etcd-variables.ts';
+import { writeDocument } from './output.ts';
+import { logOf, recoveryHintOf, untilStopped } from './running.ts';
 import {
   ENDPOINT_FLAGS,
   endpointOptionsOf,
@@ -18,7 +18,7 @@ import {
   peerTlsOf,
   type ServeOptions,
   serveOptions,
-} from './serve-options.js';
+} from './serve-options.ts';
 
 /** `dsys kv serve`: runs one member with its etcd endpoint. */
 export const serveCommand: CommandSpec<ServeOptions> = {

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdMember, MemberStatus } from '@dsys/kv/etcd-client';
 import { Option } from 'commander';
-import { type CommandSpec, numberOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import type { Found } from '../../shared/operators.js';
-import { reportStatus } from '../../shared/status.js';
-import { byteSize, count, plural } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { collectStatuses, type Reading, type Survey } from './member-statuses.js';
-import { hexOf, writeDocument } from './output.js';
+import { type CommandSpec, numberOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import type { Found } from '../../shared/operators.ts';
+import { reportStatus } from '../../shared/status.ts';
+import { byteSize, count, plural } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { collectStatuses, type Reading, type Survey } from './member-statuses.ts';
+import { hexOf, writeDocument } from './output.ts';
 
 interface Status extends Pick<MemberStatus, 'revision' | 'term' | 'commitIndex' | 'appliedIndex' | 'sizeBytes'> {
   readonly kind: 'dsys-kv-status';

@@ -1,13 +1,13 @@
 import { createReadStream } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { cannotRead, nameOf } from '../../shared/file.js';
-import { plural } from '../../shared/table.js';
-import { type ConnectionOptions, connectionOptions, withClient } from './connection.js';
-import { hexOf, writeDocument } from './output.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { cannotRead, nameOf } from '../../shared/file.ts';
+import { plural } from '../../shared/table.ts';
+import { type ConnectionOptions, connectionOptions, withClient } from './connection.ts';
+import { hexOf, writeDocument } from './output.ts';
 
 interface PutOptions extends ConnectionOptions {
   readonly valueFile?: string;

@@ -2,22 +2,22 @@
 
 import { checkAddresses } from '@dsys/raft';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import type { Reached } from '../../shared/log-nodes.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { shellWord } from '../../shared/shell-word.js';
-import { count, plural } from '../../shared/table.js';
-import { facts } from './facts.js';
-import type { Answered, LogFamily, NodeStatus } from './family.js';
-import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.js';
-import { membershipLines, namesOf } from './members-text.js';
-import { cancelRemovals, leavingVoters, pendingRemovalText } from './pending-removals.js';
-import { askOrThrow, REPEAT_COMMAND, type RequestContext, refusalText } from './requests.js';
-import { Change, type Member, type Members, memberOf, spare } from './target.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import { confirm, unneededYesOption, yesOption } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import type { Reached } from '../../shared/log-nodes.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { shellWord } from '../../shared/shell-word.ts';
+import { count, plural } from '../../shared/table.ts';
+import { facts } from './facts.ts';
+import type { Answered, LogFamily, NodeStatus } from './family.ts';
+import { checkDiskIsGone, inviteNewMembers, JOIN_TIMEOUT_MS, withAssignedDisk } from './invite.ts';
+import { membershipLines, namesOf } from './members-text.ts';
+import { cancelRemovals, leavingVoters, pendingRemovalText } from './pending-removals.ts';
+import { askOrThrow, REPEAT_COMMAND, type RequestContext, refusalText } from './requests.ts';
+import { Change, type Member, type Members, memberOf, spare } from './target.ts';
 
 interface ChangeOptions extends OperatorOptions {
   readonly yes?: true;

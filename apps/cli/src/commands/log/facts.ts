@@ -1,4 +1,4 @@
-import type { Context } from '../../shared/context.js';
+import type { Context } from '../../shared/context.ts';
 
 /** Formats name-value pairs, one per line, with the name in bold. */
 export function facts(context: Context, lines: readonly (readonly [string, string])[]): string {

@@ -1,10 +1,10 @@
 /** Types shared by the command families for replicated logs, which differ only in terminology. */
 import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Release } from '@dsys/raft/service';
-import type { Context } from '../../shared/context.js';
-import type { LogOperators, LogStatus } from '../../shared/log-nodes.js';
-import type { OperatorOptions } from '../../shared/operators.js';
-import type { Members } from './target.js';
+import type { Context } from '../../shared/context.ts';
+import type { LogOperators, LogStatus } from '../../shared/log-nodes.ts';
+import type { OperatorOptions } from '../../shared/operators.ts';
+import type { Members } from './target.ts';
 
 /** The status of a node that supports membership changes. */
 export interface NodeStatus extends LogStatus, Pick<OperatorStatus, 'service'> {

@@ -4,14 +4,14 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Context } from '../../shared/context.js';
-import { usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import type { Reached } from '../../shared/log-nodes.js';
-import { SILENT_MS } from '../../shared/members-table.js';
-import type { Answered, NodeStatus } from './family.js';
-import { askOrThrow, type RequestContext } from './requests.js';
-import { allOf, type Member, type Members } from './target.js';
+import type { Context } from '../../shared/context.ts';
+import { usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import type { Reached } from '../../shared/log-nodes.ts';
+import { SILENT_MS } from '../../shared/members-table.ts';
+import type { Answered, NodeStatus } from './family.ts';
+import { askOrThrow, type RequestContext } from './requests.ts';
+import { allOf, type Member, type Members } from './target.ts';
 
 const POLL_MS = 250;
 export const JOIN_TIMEOUT_MS = 60_000;

@@ -1,6 +1,6 @@
-import { showText } from '../../shared/key.js';
-import type { Found, Operators, StatusAtLeast } from '../../shared/operators.js';
-import type { Answered, NodeStatus } from './family.js';
+import { showText } from '../../shared/key.ts';
+import type { Found, Operators, StatusAtLeast } from '../../shared/operators.ts';
+import type { Answered, NodeStatus } from './family.ts';
 
 type Status = StatusAtLeast & Partial<Pick<NodeStatus, 'role' | 'service'>>;
 

@@ -1,5 +1,5 @@
-import { showAddress, showText } from '../../shared/key.js';
-import type { Member, Members } from './target.js';
+import { showAddress, showText } from '../../shared/key.ts';
+import type { Member, Members } from './target.ts';
 
 /** The members' ids: `n1, n2, n3`. */
 export const namesOf = (members: readonly Member[]): string =>

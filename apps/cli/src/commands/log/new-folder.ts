@@ -2,9 +2,9 @@
 import type { Storage } from '@dsys/wal';
 import { remedyIfNotEmpty, writeRestoredLog } from '@dsys/wal/file';
 import type { Option } from 'commander';
-import { integerOption } from '../../shared/command.js';
-import { inputError, Stopped, usageError } from '../../shared/exit.js';
-import { cannotRead } from '../../shared/file.js';
+import { integerOption } from '../../shared/command.ts';
+import { inputError, Stopped, usageError } from '../../shared/exit.ts';
+import { cannotRead } from '../../shared/file.ts';
 
 /** Log settings for a new node, and a signal that aborts its creation. */
 export interface Disk {

@@ -1,9 +1,9 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import type { LogFamily } from './family.js';
-import { requestOfService } from './service-request.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import type { LogFamily } from './family.ts';
+import { requestOfService } from './service-request.ts';
 
 interface AlarmAction {
   readonly name: string;

@@ -1,11 +1,11 @@
 /** A service's pending removals. They complete by themselves once they can, so they affect the result of other changes. */
-import type { Context } from '../../shared/context.js';
-import { showText } from '../../shared/key.js';
-import type { Reached } from '../../shared/log-nodes.js';
-import { shellWord } from '../../shared/shell-word.js';
-import type { Answered, LogFamily, NodeStatus } from './family.js';
-import { askOrThrow, type RequestContext } from './requests.js';
-import type { Member } from './target.js';
+import type { Context } from '../../shared/context.ts';
+import { showText } from '../../shared/key.ts';
+import type { Reached } from '../../shared/log-nodes.ts';
+import { shellWord } from '../../shared/shell-word.ts';
+import type { Answered, LogFamily, NodeStatus } from './family.ts';
+import { askOrThrow, type RequestContext } from './requests.ts';
+import type { Member } from './target.ts';
 
 /**
  * Returns the voters whose removal is pending. The roster needs a majority, so it is requested only if the leader warns

@@ -1,13 +1,13 @@
 /** The parts of `recover-from-survivor` that Raft and Multi-Paxos share. */
 import nodePath from 'node:path';
 import { Option } from 'commander';
-import { grouped } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { type CommandError, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { count } from '../../shared/table.js';
-import { facts } from './facts.js';
-import { refuseFull, refuseSameName } from './new-folder.js';
+import { grouped } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { type CommandError, inputError, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { count } from '../../shared/table.ts';
+import { facts } from './facts.ts';
+import { refuseFull, refuseSameName } from './new-folder.ts';
 
 export interface RecoverOptions {
   readonly into: string;

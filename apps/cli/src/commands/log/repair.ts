@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
-import { table } from '../../shared/table.js';
-import type { Answered, LogFamily, MemberState } from './family.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { confirm, yesOption } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.ts';
+import { table } from '../../shared/table.ts';
+import type { Answered, LogFamily, MemberState } from './family.ts';
 
 interface RepairOptions extends OperatorOptions {
   readonly from?: string;

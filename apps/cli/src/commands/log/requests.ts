@@ -1,9 +1,9 @@
 /** Sends long-running requests to the leader and interprets the responses. */
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import type { LogOperators, Reached } from '../../shared/log-nodes.js';
-import { reasonOf } from '../../shared/operators.js';
-import type { Answered, LogFamily, NodeStatus } from './family.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import type { LogOperators, Reached } from '../../shared/log-nodes.ts';
+import { reasonOf } from '../../shared/operators.ts';
+import type { Answered, LogFamily, NodeStatus } from './family.ts';
 
 export interface RequestContext {
   readonly family: LogFamily;

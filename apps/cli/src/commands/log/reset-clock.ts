@@ -1,10 +1,10 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import type { LogFamily } from './family.js';
-import { requestOfService } from './service-request.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { confirm, yesOption } from '../../shared/confirm.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import type { LogFamily } from './family.ts';
+import { requestOfService } from './service-request.ts';
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 

@@ -1,14 +1,14 @@
 import { Option } from 'commander';
-import { fromBackup } from '../../shared/backup-file.js';
-import { type CommandSpec, grouped } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText, withMaskedAddresses } from '../../shared/key.js';
-import { byteSize, count } from '../../shared/table.js';
-import { facts } from './facts.js';
-import type { LogFamily } from './family.js';
-import { namesOf } from './members-text.js';
-import { type Disk, RESTORE_ORDER, refuseFull, segmentOption } from './new-folder.js';
-import type { Member } from './target.js';
+import { fromBackup } from '../../shared/backup-file.ts';
+import { type CommandSpec, grouped } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText, withMaskedAddresses } from '../../shared/key.ts';
+import { byteSize, count } from '../../shared/table.ts';
+import { facts } from './facts.ts';
+import type { LogFamily } from './family.ts';
+import { namesOf } from './members-text.ts';
+import { type Disk, RESTORE_ORDER, refuseFull, segmentOption } from './new-folder.ts';
+import type { Member } from './target.ts';
 
 interface RestoreOptions {
   readonly cluster: string;

@@ -1,12 +1,12 @@
 /** Shows and clears the mark that keeps a Raft or Multi-Paxos node stopped after a `SafetyViolation`. */
 import { clearSafetyMark, hasSafetyMark } from '@dsys/raft/driver';
 import { openLog } from '@dsys/wal/file';
-import type { CommandSpec } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { readNodeDisk } from '../wal/node-disk.js';
-import { KV_RECOVERY_STEPS } from './recover.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { confirm, yesOption } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { readNodeDisk } from '../wal/node-disk.ts';
+import { KV_RECOVERY_STEPS } from './recover.ts';
 
 type Family = 'raft' | 'paxos';
 

@@ -1,8 +1,8 @@
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { reasonOf } from '../../shared/operators.js';
-import type { Answered, LogFamily, NodeStatus } from './family.js';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { reasonOf } from '../../shared/operators.ts';
+import type { Answered, LogFamily, NodeStatus } from './family.ts';
 
 interface ServiceRequest {
   readonly route: string;

@@ -1,6 +1,6 @@
 import type { Release } from '@dsys/raft/service';
-import { showText } from '../../shared/key.js';
-import type { NodeStatus } from './family.js';
+import { showText } from '../../shared/key.ts';
+import type { NodeStatus } from './family.ts';
 
 type Nodes = readonly (Pick<NodeStatus, 'id' | 'service'> & { readonly appliedIndex: number })[];
 

@@ -1,7 +1,7 @@
 /** `inspect --check-snapshot`: whether a stopped member's code can be edited without changing the replay of its log. */
 import { Option } from 'commander';
-import type { Context } from '../../shared/context.js';
-import { count } from '../../shared/table.js';
+import type { Context } from '../../shared/context.ts';
+import { count } from '../../shared/table.ts';
 
 export interface SnapshotCheckOptions {
   readonly checkSnapshot?: true;

@@ -4,10 +4,10 @@
  */
 
 import { advertisedAddress } from '@dsys/raft';
-import { usageError } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { checkSingleMember } from '../../shared/member-text.js';
-import { shellWord } from '../../shared/shell-word.js';
+import { usageError } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { checkSingleMember } from '../../shared/member-text.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 
 /** A member of a log, whatever protocol keeps it. */
 export interface Member {

@@ -1,9 +1,9 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import type { LogFamily } from './family.js';
-import { askOrThrow, refusalText } from './requests.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import type { LogFamily } from './family.ts';
+import { askOrThrow, refusalText } from './requests.ts';
 
 /** Makes another node the leader. */
 export const transferCommandOf = (family: LogFamily): CommandSpec<OperatorOptions> => ({

@@ -6,14 +6,14 @@ import {
   refuseExisting,
   rescueOption,
   saveBackup,
-} from '../../shared/backup-file.js';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { byteSize, count } from '../../shared/table.js';
-import { logOperators } from './operators.js';
-import { backUpRegisters, registersAmong } from './registers-backup.js';
+} from '../../shared/backup-file.ts';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { byteSize, count } from '../../shared/table.ts';
+import { logOperators } from './operators.ts';
+import { backUpRegisters, registersAmong } from './registers-backup.ts';
 
 /** `dsys paxos backup`: writes everything that is chosen in a log, or all registers, into a file. */
 export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & RescueFlag> = {

@@ -1,12 +1,12 @@
 /** Formats the data folder of a single-decree Paxos node. */
 import type { DiskState } from '@dsys/paxos';
-import type { Context } from '../../shared/context.js';
-import { showText } from '../../shared/key.js';
-import { plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import type { ClosedRecords } from '../wal/closed-log.js';
-import { shownBallot, shownValue } from './value-text.js';
-import { folderJson, warningsText } from './warnings.js';
+import type { Context } from '../../shared/context.ts';
+import { showText } from '../../shared/key.ts';
+import { plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import type { ClosedRecords } from '../wal/closed-log.ts';
+import { shownBallot, shownValue } from './value-text.ts';
+import { folderJson, warningsText } from './warnings.ts';
 
 type DecisionDisk = Pick<ClosedRecords, 'log'> & { readonly state: DiskState };
 

@@ -1,7 +1,7 @@
 import type { OperatorStatus } from '@dsys/paxos/operator';
-import { showText } from '../../shared/key.js';
-import type { View } from '../../shared/status.js';
-import { shownBallot, shownValue } from './value-text.js';
+import { showText } from '../../shared/key.ts';
+import type { View } from '../../shared/status.ts';
+import { shownBallot, shownValue } from './value-text.ts';
 
 /** The status table for single-decree Paxos. */
 export function decisionView(nodes: readonly OperatorStatus[]): View<OperatorStatus> {

@@ -1,17 +1,17 @@
 import { readDisk, readLogDisk, readRegisterDisk } from '@dsys/paxos';
 import { callEntriesAfterSnapshot } from '@dsys/paxos/service';
 import { hasSafetyMark } from '@dsys/raft/driver';
-import type { CommandSpec } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { withMaskedAddresses } from '../../shared/key.js';
-import { safetyMarkText } from '../log/safety-mark.js';
-import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.js';
-import type { ClosedRecords } from '../wal/closed-log.js';
-import { readNodeDisk } from '../wal/node-disk.js';
-import { decisionJson, decisionOverview } from './decision-disk.js';
-import { logJson, logOverview } from './log-disk.js';
-import { registerJson, registerOverview } from './register-disk.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { withMaskedAddresses } from '../../shared/key.ts';
+import { safetyMarkText } from '../log/safety-mark.ts';
+import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.ts';
+import type { ClosedRecords } from '../wal/closed-log.ts';
+import { readNodeDisk } from '../wal/node-disk.ts';
+import { decisionJson, decisionOverview } from './decision-disk.ts';
+import { logJson, logOverview } from './log-disk.ts';
+import { registerJson, registerOverview } from './register-disk.ts';
 
 /** `dsys paxos inspect`: shows the data folder of a node. */
 export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {

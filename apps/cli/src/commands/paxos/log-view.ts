@@ -1,9 +1,9 @@
 import type { LogOperatorStatus } from '@dsys/paxos/operator';
-import { showText } from '../../shared/key.js';
-import type { View } from '../../shared/status.js';
-import { count, plural } from '../../shared/table.js';
-import { serviceText } from '../log/service-text.js';
-import { shownBallot } from './value-text.js';
+import { showText } from '../../shared/key.ts';
+import type { View } from '../../shared/status.ts';
+import { count, plural } from '../../shared/table.ts';
+import { serviceText } from '../log/service-text.ts';
+import { shownBallot } from './value-text.ts';
 
 /** The status table for Multi-Paxos. `best` is the most up-to-date node. */
 export function logView(nodes: readonly LogOperatorStatus[], best: LogOperatorStatus): View<LogOperatorStatus> {

@@ -1,8 +1,8 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { membersTable } from '../../shared/members-table.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { logOperators } from './operators.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { membersTable } from '../../shared/members-table.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { logOperators } from './operators.ts';
 
 /** `dsys paxos members`: lists the members of a log. */
 export const membersCommand: CommandSpec<OperatorOptions> = {

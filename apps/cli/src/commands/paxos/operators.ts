@@ -1,10 +1,10 @@
 import type { LogOperatorStatus } from '@dsys/paxos/operator';
-import type { Context } from '../../shared/context.js';
-import { usageError } from '../../shared/exit.js';
-import { LogOperators } from '../../shared/log-nodes.js';
-import type { OperatorOptions } from '../../shared/operators.js';
-import type { Answered, LogFamily } from '../log/family.js';
-import type { Members } from '../log/target.js';
+import type { Context } from '../../shared/context.ts';
+import { usageError } from '../../shared/exit.ts';
+import { LogOperators } from '../../shared/log-nodes.ts';
+import type { OperatorOptions } from '../../shared/operators.ts';
+import type { Answered, LogFamily } from '../log/family.ts';
+import type { Members } from '../log/target.ts';
 
 /** The round of the node's current ballot. A later leader has a higher round. */
 export const epochOf = ({ ballot }: LogOperatorStatus): number => ballot?.round ?? 0;

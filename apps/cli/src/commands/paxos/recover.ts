@@ -1,12 +1,12 @@
 import { type LogDiskState, readLogDisk } from '@dsys/paxos';
 import { recoverLog } from '@dsys/paxos/driver';
-import type { CommandSpec } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText, withMaskedAddresses } from '../../shared/key.js';
-import { count } from '../../shared/table.js';
-import { namesOf } from '../log/members-text.js';
-import { writeNodeDisk } from '../log/new-folder.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { confirm, yesOption } from '../../shared/confirm.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText, withMaskedAddresses } from '../../shared/key.ts';
+import { count } from '../../shared/table.ts';
+import { namesOf } from '../log/members-text.ts';
+import { writeNodeDisk } from '../log/new-folder.ts';
 import {
   acceptDamageOption,
   checkTargetFolder,
@@ -18,8 +18,8 @@ import {
   RECOVER_SUMMARY,
   type RecoverOptions,
   WHEN_TO_RECOVER,
-} from '../log/recover.js';
-import { readNodeDisk } from '../wal/node-disk.js';
+} from '../log/recover.ts';
+import { readNodeDisk } from '../wal/node-disk.ts';
 
 /** `dsys paxos recover-from-survivor`: creates a new Multi-Paxos cluster from one node's data. */
 export const recoverCommand: CommandSpec<RecoverOptions> = {

@@ -1,11 +1,11 @@
 /** Formats the data folder of a CASPaxos node. */
 import type { RegisterDiskState } from '@dsys/paxos';
-import type { Context } from '../../shared/context.js';
-import { showText } from '../../shared/key.js';
-import { byteSize, count, plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import type { ClosedRecords } from '../wal/closed-log.js';
-import { folderJson, warningsText } from './warnings.js';
+import type { Context } from '../../shared/context.ts';
+import { showText } from '../../shared/key.ts';
+import { byteSize, count, plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import type { ClosedRecords } from '../wal/closed-log.ts';
+import { folderJson, warningsText } from './warnings.ts';
 
 type RegisterDisk = Pick<ClosedRecords, 'log'> & { readonly state: RegisterDiskState };
 

@@ -1,12 +1,12 @@
 /** CASPaxos backups. All nodes are contacted concurrently, and their data is merged when the file is read. */
 import { openRegisterBackup } from '@dsys/paxos';
 import type { CasOperatorStatus, LogOperatorStatus } from '@dsys/paxos/operator';
-import { saveBackups } from '../../shared/backup-file.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
-import { count } from '../../shared/table.js';
+import { saveBackups } from '../../shared/backup-file.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type Found, type OperatorOptions, Operators } from '../../shared/operators.ts';
+import { count } from '../../shared/table.ts';
 
 interface Reached {
   readonly url: string;

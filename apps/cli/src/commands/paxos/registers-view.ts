@@ -1,7 +1,7 @@
 import type { CasOperatorStatus } from '@dsys/paxos/operator';
-import { showText } from '../../shared/key.js';
-import type { View } from '../../shared/status.js';
-import { count } from '../../shared/table.js';
+import { showText } from '../../shared/key.ts';
+import type { View } from '../../shared/status.ts';
+import { count } from '../../shared/table.ts';
 
 /** The status table for CASPaxos. */
 export function registersView(nodes: readonly CasOperatorStatus[]): View<CasOperatorStatus> {

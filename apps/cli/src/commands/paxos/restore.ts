@@ -1,9 +1,9 @@
 import { peekEnvelope } from '@dsys/codec';
 import { openLogBackup, openRegisterBackup } from '@dsys/paxos';
 import { restoreLog, restoreRegisters } from '@dsys/paxos/driver';
-import { count } from '../../shared/table.js';
-import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
-import { type Restored, type RestoreTarget, upTo } from '../log/restore.js';
+import { count } from '../../shared/table.ts';
+import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.ts';
+import { type Restored, type RestoreTarget, upTo } from '../log/restore.ts';
 
 /** Writes the folder of the first node of a new log, or of new registers, from a backup. */
 export async function restore(

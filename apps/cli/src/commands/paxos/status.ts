@@ -1,21 +1,21 @@
 import { unreachable } from '@dsys/codec';
 import type { CasOperatorStatus, LogOperatorStatus, OperatorStatus } from '@dsys/paxos/operator';
-import type { CommandSpec } from '../../shared/command.js';
-import { usageError } from '../../shared/exit.js';
-import { bestOf } from '../../shared/log-nodes.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { usageError } from '../../shared/exit.ts';
+import { bestOf } from '../../shared/log-nodes.ts';
 import {
   accessProblemOf,
   connectionOptionsFor,
   type Found,
   type OperatorOptions,
   Operators,
-} from '../../shared/operators.js';
-import { reportStatus, type View } from '../../shared/status.js';
-import { invitedText } from '../log/invited-text.js';
-import { decisionView } from './decision-view.js';
-import { logView } from './log-view.js';
-import { epochOf } from './operators.js';
-import { registersView } from './registers-view.js';
+} from '../../shared/operators.ts';
+import { reportStatus, type View } from '../../shared/status.ts';
+import { invitedText } from '../log/invited-text.ts';
+import { decisionView } from './decision-view.ts';
+import { logView } from './log-view.ts';
+import { epochOf } from './operators.ts';
+import { registersView } from './registers-view.ts';
 
 type AnyStatus = OperatorStatus | LogOperatorStatus | CasOperatorStatus;
 

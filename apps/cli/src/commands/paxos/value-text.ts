@@ -1,6 +1,6 @@
 import type { Ballot } from '@dsys/paxos';
-import { showText } from '../../shared/key.js';
-import { byteSize, count } from '../../shared/table.js';
+import { showText } from '../../shared/key.ts';
+import { byteSize, count } from '../../shared/table.ts';
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 

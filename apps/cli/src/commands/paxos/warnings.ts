@@ -1,5 +1,5 @@
-import type { Context } from '../../shared/context.js';
-import type { ClosedRecords } from '../wal/closed-log.js';
+import type { Context } from '../../shared/context.ts';
+import type { ClosedRecords } from '../wal/closed-log.ts';
 
 /** Formats the problems found in a folder as paragraphs. `after` describes how a node recovers from corruption. */
 export function warningsText(context: Context, log: ClosedRecords['log'], after: string): string {

@@ -1,10 +1,10 @@
 import type { ConfigurationChange, Transition } from '@dsys/pbft';
 import { approveChange, BadKey, SigningKey, verifyHistory } from '@dsys/pbft/keys';
 import { Option } from 'commander';
-import { type CommandSpec, grouped, listOption } from '../../shared/command.js';
-import { EXIT, usageError } from '../../shared/exit.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { clusterOption, fetchHistory, readAs, readCluster } from './configuration.js';
+import { type CommandSpec, grouped, listOption } from '../../shared/command.ts';
+import { EXIT, usageError } from '../../shared/exit.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { clusterOption, fetchHistory, readAs, readCluster } from './configuration.ts';
 
 interface ChangeOptions {
   readonly replace?: string;

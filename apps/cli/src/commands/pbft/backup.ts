@@ -13,15 +13,15 @@ import {
   fromBackup,
   refuseExisting,
   saveBackup,
-} from '../../shared/backup-file.js';
-import type { CommandSpec } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, noneReached, type OperatorOptions, Operators } from '../../shared/operators.js';
-import { byteSize, count } from '../../shared/table.js';
-import { refuseFull, segmentOption, writeNodeDisk } from '../log/new-folder.js';
-import { clusterOption, readAs, readCluster } from './configuration.js';
+} from '../../shared/backup-file.ts';
+import type { CommandSpec } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, noneReached, type OperatorOptions, Operators } from '../../shared/operators.ts';
+import { byteSize, count } from '../../shared/table.ts';
+import { refuseFull, segmentOption, writeNodeDisk } from '../log/new-folder.ts';
+import { clusterOption, readAs, readCluster } from './configuration.ts';
 
 const INVALID_BACKUP_CODE = 'pbft-wrong-backup';
 

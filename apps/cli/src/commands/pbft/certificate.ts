@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, webcrypto, X509Certificate } from 'node:crypto';
-import { readText } from '../../shared/text-file.js';
+import { readText } from '../../shared/text-file.ts';
 
 const DAY_MS = 86_400_000;
 /** The certificate is backdated, so that it is also valid on a machine whose clock is behind. */

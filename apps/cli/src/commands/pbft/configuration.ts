@@ -4,10 +4,10 @@ import { verifyHistory } from '@dsys/pbft/keys';
 import type { OperatorStatus } from '@dsys/pbft/operator';
 import { type ClusterFile, checkClusterFile } from '@dsys/pbft/service';
 import { Option } from 'commander';
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import { type OperatorOptions, Operators, reasonOf } from '../../shared/operators.js';
-import { Source } from '../../shared/source.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import { type OperatorOptions, Operators, reasonOf } from '../../shared/operators.ts';
+import { Source } from '../../shared/source.ts';
 
 /** Far more than the longest history of configurations. */
 const MAX_FILE_BYTES = 64 << 20;

@@ -1,11 +1,11 @@
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { checkOutput, writeWhole } from '../../shared/file.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { table } from '../../shared/table.js';
-import { clusterOption, fetchHistory, readCluster } from './configuration.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { checkOutput, writeWhole } from '../../shared/file.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { table } from '../../shared/table.ts';
+import { clusterOption, fetchHistory, readCluster } from './configuration.ts';
 
 interface HistoryOptions extends OperatorOptions {
   readonly cluster: string;

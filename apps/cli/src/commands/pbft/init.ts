@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { DIRECTORY_FILES, newCheckpointSlots } from '@dsys/pbft/service';
 import { parseAddress } from '@dsys/transport/port';
 import { Option } from 'commander';
-import { type CommandSpec, grouped, integerOption, listOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { writeWhole } from '../../shared/file.js';
-import { showText } from '../../shared/key.js';
-import { readText } from '../../shared/text-file.js';
-import { selfSignedCertificate, subjectOf } from './certificate.js';
-import { checkKeyName, keyIn, writeSecret } from './keys.js';
+import { type CommandSpec, grouped, integerOption, listOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { writeWhole } from '../../shared/file.ts';
+import { showText } from '../../shared/key.ts';
+import { readText } from '../../shared/text-file.ts';
+import { selfSignedCertificate, subjectOf } from './certificate.ts';
+import { checkKeyName, keyIn, writeSecret } from './keys.ts';
 
 interface InitOptions {
   readonly dir?: string;

@@ -1,10 +1,10 @@
 import { readDisk } from '@dsys/pbft';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { count, plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import { readNodeDisk } from '../wal/node-disk.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { count, plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import { readNodeDisk } from '../wal/node-disk.ts';
 
 /** `dsys pbft inspect`: shows the data folder of a replica. */
 export const inspectCommand: CommandSpec<object> = {

@@ -3,12 +3,12 @@ import { mkdir, open, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { SigningKey } from '@dsys/pbft/keys';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { cannotRead, syncFolder } from '../../shared/file.js';
-import { showText } from '../../shared/key.js';
-import { readText } from '../../shared/text-file.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { cannotRead, syncFolder } from '../../shared/file.ts';
+import { showText } from '../../shared/key.ts';
+import { readText } from '../../shared/text-file.ts';
 
 interface KeysOptions {
   readonly out?: string;

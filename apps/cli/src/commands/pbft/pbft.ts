@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { approveCommand } from './approve.js';
-import { backupCommand, restoreCommand, verifyCommand } from './backup.js';
-import { historyCommand } from './history.js';
-import { initCommand } from './init.js';
-import { inspectCommand } from './inspect.js';
-import { keysCommand } from './keys.js';
-import { reconfigureCommand } from './reconfigure.js';
-import { statusCommand } from './status.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { approveCommand } from './approve.ts';
+import { backupCommand, restoreCommand, verifyCommand } from './backup.ts';
+import { historyCommand } from './history.ts';
+import { initCommand } from './init.ts';
+import { inspectCommand } from './inspect.ts';
+import { keysCommand } from './keys.ts';
+import { reconfigureCommand } from './reconfigure.ts';
+import { statusCommand } from './status.ts';
 
 /** `dsys pbft …`: operates clusters of `@dsys/pbft`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

@@ -1,15 +1,15 @@
 import type { ReconfigureResult } from '@dsys/pbft';
 import type { OperatorStatus } from '@dsys/pbft/operator';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT, inputError } from '../../shared/exit.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
 import {
   connectionOptionsFor,
   noneReached,
   type OperatorOptions,
   Operators,
   reasonOf,
-} from '../../shared/operators.js';
-import { readAs } from './configuration.js';
+} from '../../shared/operators.ts';
+import { readAs } from './configuration.ts';
 
 type Answer = ReconfigureResult | { readonly outcome: 'bad-request'; readonly message: string };
 

@@ -1,15 +1,15 @@
 import type { OperatorStatus } from '@dsys/pbft/operator';
-import type { CommandSpec } from '../../shared/command.js';
-import { showText } from '../../shared/key.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { showText } from '../../shared/key.ts';
 import {
   accessProblemOf,
   connectionOptionsFor,
   type Found,
   type OperatorOptions,
   Operators,
-} from '../../shared/operators.js';
-import { reportStatus } from '../../shared/status.js';
-import { count } from '../../shared/table.js';
+} from '../../shared/operators.ts';
+import { reportStatus } from '../../shared/status.ts';
+import { count } from '../../shared/table.ts';
 
 /** `dsys pbft status`: shows the state of each replica. */
 export const statusCommand: CommandSpec<OperatorOptions> = {

@@ -1,9 +1,9 @@
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.js';
-import { areDown, type Changed, latestOf, StoreOperators } from './store.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions, reasonOf } from '../../shared/operators.ts';
+import { areDown, type Changed, latestOf, StoreOperators } from './store.ts';
 
 interface PrefixOptions extends OperatorOptions {
   readonly n?: string;

@@ -1,11 +1,11 @@
 import { openStoreBackup } from '@dsys/quorum';
-import { refuseExisting, saveBackups } from '../../shared/backup-file.js';
-import { type CommandSpec, listOption } from '../../shared/command.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { count } from '../../shared/table.js';
-import { latestOf, membersOf, StoreOperators } from './store.js';
+import { refuseExisting, saveBackups } from '../../shared/backup-file.ts';
+import { type CommandSpec, listOption } from '../../shared/command.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { count } from '../../shared/table.ts';
+import { latestOf, membersOf, StoreOperators } from './store.ts';
 
 interface BackupOptions extends OperatorOptions {
   readonly skipNodes?: readonly string[];

@@ -1,14 +1,14 @@
 /** `add`, `remove` and `replace`. Each edits the target membership, which includes any pending change. */
 import type { QuorumMember } from '@dsys/quorum';
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { unneededYesOption, yesOption } from '../../shared/confirm.js';
-import { usageError } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { connectionOptionsFor } from '../../shared/operators.js';
-import { memberOf } from '../log/target.js';
-import { hasEpoch, idsOf, names, type Status } from './store.js';
-import { type ChangeOptions, submitChange } from './submit.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { unneededYesOption, yesOption } from '../../shared/confirm.ts';
+import { usageError } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { connectionOptionsFor } from '../../shared/operators.ts';
+import { memberOf } from '../log/target.ts';
+import { hasEpoch, idsOf, names, type Status } from './store.ts';
+import { type ChangeOptions, submitChange } from './submit.ts';
 
 interface NodeOptions extends ChangeOptions {
   readonly zone?: string;

@@ -1,6 +1,6 @@
 /** Whether a membership change has a majority of the voters, and what a forced change may lose. */
-import { CommandError, EXIT } from '../../shared/exit.js';
-import { areDown, names, operands, type Status } from './store.js';
+import { CommandError, EXIT } from '../../shared/exit.ts';
+import { areDown, names, operands, type Status } from './store.ts';
 
 const majorityOf = (size: number): number => Math.floor(size / 2) + 1;
 

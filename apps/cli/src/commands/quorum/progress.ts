@@ -1,10 +1,10 @@
 /** Reports the progress of a membership change on stderr, by polling the status of the nodes. */
-import type { Context } from '../../shared/context.js';
-import { CommandError } from '../../shared/exit.js';
-import type { Found } from '../../shared/operators.js';
-import { plural } from '../../shared/table.js';
-import { noMajorityError } from './majority.js';
-import { areDown, membersOf, names, operands, type Responder, type Status, type StoreOperators } from './store.js';
+import type { Context } from '../../shared/context.ts';
+import { CommandError } from '../../shared/exit.ts';
+import type { Found } from '../../shared/operators.ts';
+import { plural } from '../../shared/table.ts';
+import { noMajorityError } from './majority.ts';
+import { areDown, membersOf, names, operands, type Responder, type Status, type StoreOperators } from './store.ts';
 
 /** Interval between polls. */
 const POLL_MS = 1000;

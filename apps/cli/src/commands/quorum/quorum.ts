@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { addPrefixCommand } from './add-prefix.js';
-import { backupCommand } from './backup.js';
-import { addNodesCommand, removeNodesCommand, replaceNodeCommand } from './change.js';
-import { inspectCommand } from './inspect.js';
-import { restoreCommand } from './restore.js';
-import { ringCommand } from './ring.js';
-import { statusCommand } from './status.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { addPrefixCommand } from './add-prefix.ts';
+import { backupCommand } from './backup.ts';
+import { addNodesCommand, removeNodesCommand, replaceNodeCommand } from './change.ts';
+import { inspectCommand } from './inspect.ts';
+import { restoreCommand } from './restore.ts';
+import { ringCommand } from './ring.ts';
+import { statusCommand } from './status.ts';
 
 /** `dsys quorum …`: operates stores of `@dsys/quorum`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

@@ -1,12 +1,12 @@
 import { openStoreBackup } from '@dsys/quorum';
 import { restoreStore } from '@dsys/quorum/driver';
 import { Option } from 'commander';
-import { fromBackup } from '../../shared/backup-file.js';
-import { type CommandSpec, grouped } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { count } from '../../shared/table.js';
-import { RESTORE_ORDER, refuseFull, refuseSameName, segmentOption, writeNodeDisk } from '../log/new-folder.js';
+import { fromBackup } from '../../shared/backup-file.ts';
+import { type CommandSpec, grouped } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { count } from '../../shared/table.ts';
+import { RESTORE_ORDER, refuseFull, refuseSameName, segmentOption, writeNodeDisk } from '../log/new-folder.ts';
 
 interface RestoreOptions {
   readonly cluster: string;

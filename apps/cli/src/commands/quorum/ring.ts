@@ -1,9 +1,9 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showAddress, showText } from '../../shared/key.js';
-import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.js';
-import { table } from '../../shared/table.js';
-import { hasEpoch, idsOf, isChanging, latestOf, StoreOperators } from './store.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showAddress, showText } from '../../shared/key.ts';
+import { connectionOptionsFor, type OperatorOptions } from '../../shared/operators.ts';
+import { table } from '../../shared/table.ts';
+import { hasEpoch, idsOf, isChanging, latestOf, StoreOperators } from './store.ts';
 
 /** `dsys quorum ring`: lists the nodes that share the keys. */
 export const ringCommand: CommandSpec<OperatorOptions> = {

@@ -1,11 +1,11 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { showText } from '../../shared/key.js';
-import { accessProblemOf, connectionOptionsFor, type Found, type OperatorOptions } from '../../shared/operators.js';
-import { reportStatus } from '../../shared/status.js';
-import { count } from '../../shared/table.js';
-import { noMajorityError } from './majority.js';
-import { remedyOf, transfersText } from './progress.js';
-import { idsOf, isChanging, membersOf, names, type Status, StoreOperators, splitOf, unreachableFrom } from './store.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { showText } from '../../shared/key.ts';
+import { accessProblemOf, connectionOptionsFor, type Found, type OperatorOptions } from '../../shared/operators.ts';
+import { reportStatus } from '../../shared/status.ts';
+import { count } from '../../shared/table.ts';
+import { noMajorityError } from './majority.ts';
+import { remedyOf, transfersText } from './progress.ts';
+import { idsOf, isChanging, membersOf, names, type Status, StoreOperators, splitOf, unreachableFrom } from './store.ts';
 
 /** `dsys quorum status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {

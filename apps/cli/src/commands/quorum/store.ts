@@ -2,11 +2,11 @@
 
 import type { QuorumMember } from '@dsys/quorum';
 import type { OperatorStatus } from '@dsys/quorum/operator';
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { accessProblemOf, type Found, type OperatorOptions, Operators } from '../../shared/operators.js';
-import { shellWord } from '../../shared/shell-word.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { accessProblemOf, type Found, type OperatorOptions, Operators } from '../../shared/operators.ts';
+import { shellWord } from '../../shared/shell-word.ts';
 
 /** The response to a membership change or a new prefix. */
 export interface Changed {

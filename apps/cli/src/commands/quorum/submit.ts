@@ -1,14 +1,14 @@
 /** Checks, confirms and submits a membership change, and waits for it to finish. */
 import type { QuorumMember } from '@dsys/quorum';
-import { confirm } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type Found, type OperatorOptions, reasonOf } from '../../shared/operators.js';
-import { plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import { hasMajority, noMajorityError, previewOf } from './majority.js';
-import { ProgressReporter } from './progress.js';
+import { confirm } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { CommandError, EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type Found, type OperatorOptions, reasonOf } from '../../shared/operators.ts';
+import { plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import { hasMajority, noMajorityError, previewOf } from './majority.ts';
+import { ProgressReporter } from './progress.ts';
 import {
   type Changed,
   hasEpoch,
@@ -20,7 +20,7 @@ import {
   type Responder,
   type Status,
   StoreOperators,
-} from './store.js';
+} from './store.ts';
 
 export interface ChangeOptions extends OperatorOptions {
   readonly replacePending?: true;

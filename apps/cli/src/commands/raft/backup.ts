@@ -6,12 +6,12 @@ import {
   refuseExisting,
   rescueOption,
   saveBackup,
-} from '../../shared/backup-file.js';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { byteSize, count } from '../../shared/table.js';
-import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
+} from '../../shared/backup-file.ts';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { byteSize, count } from '../../shared/table.ts';
+import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.ts';
 
 /** `dsys raft backup`: writes all committed entries into a file. */
 export const backupCommand: CommandSpec<OperatorOptions & BackupTimeout & RescueFlag> = {

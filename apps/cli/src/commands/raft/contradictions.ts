@@ -1,6 +1,6 @@
 import type { OperatorStatus } from '@dsys/raft/operator';
-import { showText } from '../../shared/key.js';
-import type { Found } from './operators.js';
+import { showText } from '../../shared/key.ts';
+import type { Found } from './operators.ts';
 
 /** Returns one sentence per inconsistency among nodes that should belong to one cluster. */
 export function contradictionsAmong(found: readonly Found[]): string[] {

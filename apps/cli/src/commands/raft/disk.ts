@@ -2,8 +2,8 @@
 import { type DiskState, readDisk } from '@dsys/raft';
 import type { StoredRecord } from '@dsys/wal';
 import type { ClosedLog } from '@dsys/wal/file';
-import type { Context } from '../../shared/context.js';
-import { readNodeDisk } from '../wal/node-disk.js';
+import type { Context } from '../../shared/context.ts';
+import { readNodeDisk } from '../wal/node-disk.ts';
 
 /** The contents of a node's data folder. */
 export interface NodeDisk {

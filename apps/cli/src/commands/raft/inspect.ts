@@ -1,15 +1,15 @@
 import { hasSafetyMark } from '@dsys/raft/driver';
 import { callEntriesAfterSnapshot } from '@dsys/raft/service';
-import type { CommandSpec } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText, withMaskedAddresses } from '../../shared/key.js';
-import { byteSize, count, plural } from '../../shared/table.js';
-import { facts } from '../log/facts.js';
-import { membershipLines } from '../log/members-text.js';
-import { safetyMarkText } from '../log/safety-mark.js';
-import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.js';
-import { type NodeDisk, readRaftDisk } from './disk.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText, withMaskedAddresses } from '../../shared/key.ts';
+import { byteSize, count, plural } from '../../shared/table.ts';
+import { facts } from '../log/facts.ts';
+import { membershipLines } from '../log/members-text.ts';
+import { safetyMarkText } from '../log/safety-mark.ts';
+import { checkSnapshot, checkSnapshotOption, type SnapshotCheckOptions } from '../log/snapshot-check.ts';
+import { type NodeDisk, readRaftDisk } from './disk.ts';
 
 /** `dsys raft inspect`: shows the data folder of a node. */
 export const inspectCommand: CommandSpec<SnapshotCheckOptions> = {

@@ -1,7 +1,7 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { membersTable } from '../../shared/members-table.js';
-import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { membersTable } from '../../shared/members-table.ts';
+import { type OperatorOptions, operatorOptions, operatorsOf } from './operators.ts';
 
 /** `dsys raft members`: lists the members. */
 export const membersCommand: CommandSpec<OperatorOptions> = {

@@ -1,12 +1,12 @@
 /** Admin API client for a Raft cluster. */
 import type { OperatorStatus } from '@dsys/raft/operator';
 import type { Option } from 'commander';
-import type { Context } from '../../shared/context.js';
-import { bestOf, LogOperators } from '../../shared/log-nodes.js';
-import { connectionOptionsFor, type Found as FoundOf, type OperatorOptions } from '../../shared/operators.js';
-import type { Answered, LogFamily } from '../log/family.js';
+import type { Context } from '../../shared/context.ts';
+import { bestOf, LogOperators } from '../../shared/log-nodes.ts';
+import { connectionOptionsFor, type Found as FoundOf, type OperatorOptions } from '../../shared/operators.ts';
+import type { Answered, LogFamily } from '../log/family.ts';
 
-export type { OperatorOptions } from '../../shared/operators.js';
+export type { OperatorOptions } from '../../shared/operators.ts';
 
 /** The options of every command that contacts running nodes. */
 export const operatorOptions = (): Option[] => connectionOptionsFor('raft');

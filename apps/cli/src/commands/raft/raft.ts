@@ -1,21 +1,21 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { activateCommandOf } from '../log/activate.js';
-import { addCommandOf, removeCommandOf, replaceCommandOf } from '../log/change.js';
-import { pauseAlarmCommandOf, resumeAlarmCommandOf } from '../log/pause-alarm.js';
-import { repairCommandOf } from '../log/repair.js';
-import { resetClockCommandOf } from '../log/reset-clock.js';
-import { restoreCommandOf } from '../log/restore.js';
-import { clearMarkCommandOf } from '../log/safety-mark.js';
-import { transferCommandOf } from '../log/transfer.js';
-import { backupCommand } from './backup.js';
-import { inspectCommand } from './inspect.js';
-import { membersCommand } from './members.js';
-import { RAFT } from './operators.js';
-import { recoverCommand } from './recover.js';
-import { restore } from './restore.js';
-import { statusCommand } from './status.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { activateCommandOf } from '../log/activate.ts';
+import { addCommandOf, removeCommandOf, replaceCommandOf } from '../log/change.ts';
+import { pauseAlarmCommandOf, resumeAlarmCommandOf } from '../log/pause-alarm.ts';
+import { repairCommandOf } from '../log/repair.ts';
+import { resetClockCommandOf } from '../log/reset-clock.ts';
+import { restoreCommandOf } from '../log/restore.ts';
+import { clearMarkCommandOf } from '../log/safety-mark.ts';
+import { transferCommandOf } from '../log/transfer.ts';
+import { backupCommand } from './backup.ts';
+import { inspectCommand } from './inspect.ts';
+import { membersCommand } from './members.ts';
+import { RAFT } from './operators.ts';
+import { recoverCommand } from './recover.ts';
+import { restore } from './restore.ts';
+import { statusCommand } from './status.ts';
 
 /** `dsys raft …`: operates clusters of `@dsys/raft`, running and stopped. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

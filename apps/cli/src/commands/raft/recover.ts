@@ -1,13 +1,13 @@
 import { DamagedSurvivor, type RecoveryResult, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import { confirm, yesOption } from '../../shared/confirm.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText, withMaskedAddresses } from '../../shared/key.js';
-import { count } from '../../shared/table.js';
-import { namesOf } from '../log/members-text.js';
-import { writeNodeDisk } from '../log/new-folder.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import { confirm, yesOption } from '../../shared/confirm.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText, withMaskedAddresses } from '../../shared/key.ts';
+import { count } from '../../shared/table.ts';
+import { namesOf } from '../log/members-text.ts';
+import { writeNodeDisk } from '../log/new-folder.ts';
 import {
   acceptDamageOption,
   checkTargetFolder,
@@ -20,8 +20,8 @@ import {
   RECOVER_SUMMARY,
   type RecoverOptions,
   WHEN_TO_RECOVER,
-} from '../log/recover.js';
-import { type NodeDisk, readRaftDisk } from './disk.js';
+} from '../log/recover.ts';
+import { type NodeDisk, readRaftDisk } from './disk.ts';
 
 interface RaftRecoverOptions extends RecoverOptions {
   readonly applied?: number;

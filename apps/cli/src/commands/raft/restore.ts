@@ -1,7 +1,7 @@
 import { openBackup, recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
-import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.js';
-import { type Restored, type RestoreTarget, upTo } from '../log/restore.js';
+import { type Disk, refuseSameName, writeNodeDisk } from '../log/new-folder.ts';
+import { type Restored, type RestoreTarget, upTo } from '../log/restore.ts';
 
 /** Writes the folder of a new cluster's first node from a backup. */
 export async function restore(

@@ -1,13 +1,13 @@
 import type { OperatorStatus } from '@dsys/raft/operator';
-import type { CommandSpec } from '../../shared/command.js';
-import { showText } from '../../shared/key.js';
-import { accessProblemOf } from '../../shared/operators.js';
-import { reportStatus } from '../../shared/status.js';
-import { count } from '../../shared/table.js';
-import { invitedText } from '../log/invited-text.js';
-import { serviceText } from '../log/service-text.js';
-import { contradictionsAmong } from './contradictions.js';
-import { type Found, mostUpToDate, type OperatorOptions, operatorOptions, operatorsOf } from './operators.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { showText } from '../../shared/key.ts';
+import { accessProblemOf } from '../../shared/operators.ts';
+import { reportStatus } from '../../shared/status.ts';
+import { count } from '../../shared/table.ts';
+import { invitedText } from '../log/invited-text.ts';
+import { serviceText } from '../log/service-text.ts';
+import { contradictionsAmong } from './contradictions.ts';
+import { type Found, mostUpToDate, type OperatorOptions, operatorOptions, operatorsOf } from './operators.ts';
 
 /** `dsys raft status`: shows the state of each node. */
 export const statusCommand: CommandSpec<OperatorOptions> = {

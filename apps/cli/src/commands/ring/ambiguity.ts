@@ -2,10 +2,10 @@
  * Refuses text in a node list that has two plausible meanings, because the wrong one would give another ring. Each hint
  * names an unambiguous spelling for both meanings.
  */
-import { showText } from '../../shared/key.js';
-import type { Row } from './cells.js';
-import type { Table } from './columns.js';
-import type { Fail } from './listing.js';
+import { showText } from '../../shared/key.ts';
+import type { Row } from './cells.ts';
+import type { Table } from './columns.ts';
+import type { Fail } from './listing.ts';
 
 const TITLE_WORDS =
   /^(?:addr|address|backend|dns|endpoint|fqdn|host|id|instance|ip|ipv[46]|list|machine|member|name|node|server|target|upstream|ur[il])(?:e?s)?$/i;

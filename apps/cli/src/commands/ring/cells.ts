@@ -1,8 +1,8 @@
 /** Cuts the lines of a node list into cells: at the tabs of pasted cells, at the separator of CSV, or at spaces. */
 import { type CsvError, parse } from 'csv-parse/sync';
-import { type ErrorCell, errorCellOf } from './error-values.js';
-import { type Fail, LINE_HINT, type WrittenLine } from './listing.js';
-import { about } from './proxy/errors.js';
+import { type ErrorCell, errorCellOf } from './error-values.ts';
+import { type Fail, LINE_HINT, type WrittenLine } from './listing.ts';
+import { about } from './proxy/errors.ts';
 
 /** A line that was cut into cells. */
 export interface Row {

@@ -2,10 +2,10 @@
  * Recognizes the header of a table of nodes, and names its columns. A header has plain names, such as `host`, or other
  * spellings of them, such as `IP address`.
  */
-import { showText } from '../../shared/key.js';
-import type { Row } from './cells.js';
-import type { Fail, WrittenLine } from './listing.js';
-import { misspelt } from './misspellings.js';
+import { showText } from '../../shared/key.ts';
+import type { Row } from './cells.ts';
+import type { Fail, WrittenLine } from './listing.ts';
+import { misspelt } from './misspellings.ts';
 
 export type Column = 'id' | 'name' | 'host' | 'port' | 'weight' | 'zone';
 /** The meaning of each column, from left to right. A column with an unknown name has none. */

@@ -8,8 +8,8 @@
  *
  * A comment stays one if it could not be such a cell, as in `# the old servers`, or in `a,2 # old` below `id,weight`.
  */
-import { showText } from '../../shared/key.js';
-import { isSeparatorLine, separatorOf } from './cells.js';
+import { showText } from '../../shared/key.ts';
+import { isSeparatorLine, separatorOf } from './cells.ts';
 import {
   type Column,
   columnsOf,
@@ -19,9 +19,9 @@ import {
   isPastedHeader,
   type NamesOf,
   usedColumnsOf,
-} from './columns.js';
-import { checkNotErrorValue } from './error-values.js';
-import type { Fail, WrittenLine } from './listing.js';
+} from './columns.ts';
+import { checkNotErrorValue } from './error-values.ts';
+import type { Fail, WrittenLine } from './listing.ts';
 
 const SPACES = /\s+/;
 const DELIMITERS = /[,;\t]/;

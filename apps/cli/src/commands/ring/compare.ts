@@ -1,14 +1,14 @@
 import { type Comparison, compare } from '@dsys/hashring/compat';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
-import { type Column, count, percent, plural, table } from '../../shared/table.js';
-import { type Moves, sampledMoves } from './moves.js';
-import { nodesOption, readNodes } from './nodes.js';
-import { type Placed, placeByName, warn, weightUnitOption } from './placements.js';
+import { type CommandSpec, integerOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.ts';
+import { type Column, count, percent, plural, table } from '../../shared/table.ts';
+import { type Moves, sampledMoves } from './moves.ts';
+import { nodesOption, readNodes } from './nodes.ts';
+import { type Placed, placeByName, warn, weightUnitOption } from './placements.ts';
 
 interface Options extends KeyOptions {
   readonly a: string;

@@ -15,9 +15,9 @@ import {
   twemproxy,
   uhashring,
 } from '@dsys/hashring/compat';
-import { usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { nearest } from '../../shared/suggest.js';
+import { usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { nearest } from '../../shared/suggest.ts';
 
 /** A dialect (a compatibility mode that reproduces another client's key placement) and its command-line name. */
 export interface NamedDialect {

@@ -1,7 +1,7 @@
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { table } from '../../shared/table.js';
-import { dialects } from './dialect-names.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { table } from '../../shared/table.ts';
+import { dialects } from './dialect-names.ts';
 
 /** `dsys ring dialects`: lists the rules that a ring can follow. */
 export const dialectsCommand: CommandSpec<object> = {

@@ -2,8 +2,8 @@
  * A spreadsheet's error values begin with `#`, like comments. As a comment, one would silently remove a node, or its
  * port, weight or zone.
  */
-import { type Column, NO_HEAD, type Table, usedColumnsOf } from './columns.js';
-import type { Fail, WrittenLine } from './listing.js';
+import { type Column, NO_HEAD, type Table, usedColumnsOf } from './columns.ts';
+import type { Fail, WrittenLine } from './listing.ts';
 
 /** The values that ERROR.TYPE numbers (https://support.google.com/docs/answer/3238305), and two of Excel's array formulas. */
 const ERROR_VALUE = /^#(?:N\/A|NAME\?|(?:NULL|DIV\/0|VALUE|REF|NUM|SPILL|CALC)!)(?=$|[\s,;|])/;

@@ -4,10 +4,10 @@
  *     Host name  Port        between spaces, "Host name" may be one title or two
  *     NAME,NODE              either column may identify the nodes
  */
-import { showText } from '../../shared/key.js';
-import type { Row } from './cells.js';
-import { COLUMNS, type Head, idColumnOf, isColumn, isIdTitle } from './columns.js';
-import type { Fail } from './listing.js';
+import { showText } from '../../shared/key.ts';
+import type { Row } from './cells.ts';
+import { COLUMNS, type Head, idColumnOf, isColumn, isIdTitle } from './columns.ts';
+import type { Fail } from './listing.ts';
 
 /** Throws if the ID column would be a guess. `names` are the header's lowercase names. */
 export function checkIdColumn(rows: readonly Row[], head: Head, names: readonly string[], fail: Fail): void {

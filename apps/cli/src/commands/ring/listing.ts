@@ -1,8 +1,8 @@
 import { type Member, Rendezvous, type RingNodeObject } from '@dsys/hashring';
 import type { SlotRange } from '@dsys/hashring/compat';
-import type { CommandError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { checkNotRange } from './ambiguity.js';
+import type { CommandError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { checkNotRange } from './ambiguity.ts';
 
 /** A node of a list. It has weight and zone if they were given, and slots for a Redis Cluster. */
 export interface ListedNode extends RingNodeObject {

@@ -1,8 +1,8 @@
 /** Finds names that differ only in their spelling, such as `East` and `east`. A ring treats them as unrelated. */
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import type { NodeList } from './nodes.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import type { NodeList } from './nodes.ts';
 
 /** Returns one form for strings that differ only in case, surrounding spaces, a final dot or Unicode normalization. */
 export const foldedOf = (text: string): string => text.normalize('NFKC').trim().toLowerCase().replace(/\.$/, '');

@@ -1,9 +1,9 @@
-import type { Context } from '../../shared/context.js';
-import { showText } from '../../shared/key.js';
-import { skippedLinesText } from '../../shared/keys.js';
-import { byteSize, type Column, count, percent, plural, position, table } from '../../shared/table.js';
-import type { CountedRange, Moves, Summary } from './moves.js';
-import type { Placed } from './placements.js';
+import type { Context } from '../../shared/context.ts';
+import { showText } from '../../shared/key.ts';
+import { skippedLinesText } from '../../shared/keys.ts';
+import { byteSize, type Column, count, percent, plural, position, table } from '../../shared/table.ts';
+import type { CountedRange, Moves, Summary } from './moves.ts';
+import type { Placed } from './placements.ts';
 
 /**
  * Describes the moves of a change to a person: first the headline, then the flows between nodes, then the largest

@@ -1,6 +1,6 @@
 import type { MigrationPlan, PlanRange } from '@dsys/hashring';
-import type { KeySource, KeysRead } from '../../shared/keys.js';
-import { expectedShares, type Placed } from './placements.js';
+import type { KeySource, KeysRead } from '../../shared/keys.ts';
+import { expectedShares, type Placed } from './placements.ts';
 
 /**
  * The `summary` of a change in `--json`. Shares are of the whole key space, 0..1. Fields are added, never removed or

@@ -1,11 +1,11 @@
 /** Reads nodes from JSON, in which an id may be any text, and from a stored ring. */
 import { Ring, type RingError, type RingJson } from '@dsys/hashring';
 import { nodesOf, type Server } from '@dsys/hashring/compat';
-import { inputError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { dialectOf } from './dialect-names.js';
-import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
-import { misspelt } from './misspellings.js';
+import { inputError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { dialectOf } from './dialect-names.ts';
+import { type Fail, type ListedNode, Listing, type Reading } from './listing.ts';
+import { misspelt } from './misspellings.ts';
 
 /** The nodes of a ring, and how it places keys. */
 export interface StoredRing {

@@ -1,20 +1,20 @@
 import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { Option } from 'commander';
-import type { Context } from '../../shared/context.js';
-import { inputError, usageError } from '../../shared/exit.js';
-import { HeapBudget } from '../../shared/heap.js';
-import { showText } from '../../shared/key.js';
-import { LineReader } from '../../shared/lines.js';
-import { Source } from '../../shared/source.js';
-import { nearest } from '../../shared/suggest.js';
-import { textOf } from '../../shared/text.js';
-import { type Fail, type ListedNode, Listing, type Reading } from './listing.js';
-import { checkLookAlikes } from './look-alikes.js';
-import { isJson, nodesOfJson, ringOfBytes } from './node-json.js';
-import { addText } from './node-text.js';
-import type { ProxyConfig } from './proxy/types.js';
-import { addItems } from './rows.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError, usageError } from '../../shared/exit.ts';
+import { HeapBudget } from '../../shared/heap.ts';
+import { showText } from '../../shared/key.ts';
+import { LineReader } from '../../shared/lines.ts';
+import { Source } from '../../shared/source.ts';
+import { nearest } from '../../shared/suggest.ts';
+import { textOf } from '../../shared/text.ts';
+import { type Fail, type ListedNode, Listing, type Reading } from './listing.ts';
+import { checkLookAlikes } from './look-alikes.ts';
+import { isJson, nodesOfJson, ringOfBytes } from './node-json.ts';
+import { addText } from './node-text.ts';
+import type { ProxyConfig } from './proxy/types.ts';
+import { addItems } from './rows.ts';
 
 export interface NodeList {
   /** The name of the list in messages: `--nodes`, `servers.txt`. */

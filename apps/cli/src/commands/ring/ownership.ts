@@ -1,11 +1,11 @@
-import { type CommandSpec, numberOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type KeyOptions, type KeySource, keyOptions, openKeys, skippedLinesText } from '../../shared/keys.js';
-import { byteSize, type Column, count, percent, plural, table } from '../../shared/table.js';
-import { nodesOption, readNodes } from './nodes.js';
-import { expectedShares, type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
+import { type CommandSpec, numberOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type KeyOptions, type KeySource, keyOptions, openKeys, skippedLinesText } from '../../shared/keys.ts';
+import { byteSize, type Column, count, percent, plural, table } from '../../shared/table.ts';
+import { nodesOption, readNodes } from './nodes.ts';
+import { expectedShares, type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.ts';
 
 interface Options extends PlacementOptions, KeyOptions {
   readonly nodes: string;

@@ -20,15 +20,15 @@ import {
   type SlotNode,
 } from '@dsys/hashring/compat';
 import { Option } from 'commander';
-import { grouped, integerOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { CommandError, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { count, plural } from '../../shared/table.js';
-import { dialectOf, dialects, parseDialect } from './dialect-names.js';
-import { type ListedNode, memberOf, weightOf } from './listing.js';
-import type { NodeList } from './nodes.js';
-import { notFollowed, type ProxyChoice, proxyDialect } from './proxy/dialect.js';
+import { grouped, integerOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { CommandError, inputError, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { count, plural } from '../../shared/table.ts';
+import { dialectOf, dialects, parseDialect } from './dialect-names.ts';
+import { type ListedNode, memberOf, weightOf } from './listing.ts';
+import type { NodeList } from './nodes.ts';
+import { notFollowed, type ProxyChoice, proxyDialect } from './proxy/dialect.ts';
 
 /** The options that choose a placement. */
 export interface PlacementOptions {

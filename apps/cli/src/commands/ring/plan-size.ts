@@ -1,7 +1,7 @@
 /** Estimates the heap that a migration plan needs, before it is computed. */
 import type { Ring } from '@dsys/hashring';
-import { checkHeap, fitsHeap } from '../../shared/heap.js';
-import type { ListedNode } from './listing.js';
+import { checkHeap, fitsHeap } from '../../shared/heap.ts';
+import type { ListedNode } from './listing.ts';
 
 interface PlanOptions {
   readonly replicas: number;

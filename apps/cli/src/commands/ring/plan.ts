@@ -1,16 +1,16 @@
 import { diff, type MigrationPlan } from '@dsys/hashring';
 import { Option } from 'commander';
-import { type CommandSpec, integerOption, numberOption } from '../../shared/command.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.js';
-import { count } from '../../shared/table.js';
-import { type ChangeOptions, changeOptions, readChange } from './change.js';
-import { planMoves, sampledMoves } from './moves.js';
-import { movesText } from './moves-text.js';
-import type { NodeList } from './nodes.js';
-import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.js';
-import { checkPlanFits } from './plan-size.js';
+import { type CommandSpec, integerOption, numberOption } from '../../shared/command.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type KeyOptions, keyOptions, openKeys } from '../../shared/keys.ts';
+import { count } from '../../shared/table.ts';
+import { type ChangeOptions, changeOptions, readChange } from './change.ts';
+import { planMoves, sampledMoves } from './moves.ts';
+import { movesText } from './moves-text.ts';
+import type { NodeList } from './nodes.ts';
+import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.ts';
+import { checkPlanFits } from './plan-size.ts';
 
 interface Options extends ChangeOptions, PlacementOptions, KeyOptions {
   readonly dialect?: string | undefined;

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { compareCommand } from './compare.js';
-import { dialectsCommand } from './dialects.js';
-import { explainCommand } from './explain.js';
-import { ownershipCommand } from './ownership.js';
-import { planCommand } from './plan.js';
-import { nodesCommand } from './show-nodes.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { compareCommand } from './compare.ts';
+import { dialectsCommand } from './dialects.ts';
+import { explainCommand } from './explain.ts';
+import { ownershipCommand } from './ownership.ts';
+import { planCommand } from './plan.ts';
+import { nodesCommand } from './show-nodes.ts';
 
 /** `dsys ring …`: the tools of `@dsys/hashring`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

@@ -1,11 +1,11 @@
 /** Reads nodes from rows of cells: a table with a header, rows of `id [weight] [zone]`, or one row of `a,b=2,c`. */
 import { nodesOf, type Server } from '@dsys/hashring/compat';
-import { showText } from '../../shared/key.js';
-import { checkNotPort, checkNotTitle } from './ambiguity.js';
-import type { Row } from './cells.js';
-import { COLUMNS, type Column, canBeNode, type Head, NO_HEAD, usedColumnsOf } from './columns.js';
-import { checkNotErrorValue } from './error-values.js';
-import { type Fail, LINE_HINT, type Listing, weightOf } from './listing.js';
+import { showText } from '../../shared/key.ts';
+import { checkNotPort, checkNotTitle } from './ambiguity.ts';
+import type { Row } from './cells.ts';
+import { COLUMNS, type Column, canBeNode, type Head, NO_HEAD, usedColumnsOf } from './columns.ts';
+import { checkNotErrorValue } from './error-values.ts';
+import { type Fail, LINE_HINT, type Listing, weightOf } from './listing.ts';
 
 /** Adds the rows after a header. */
 export function addTable(listing: Listing, rows: readonly Row[], head: Head, fail: Fail): void {

@@ -1,10 +1,10 @@
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { type Column, plural, table } from '../../shared/table.js';
-import { memberOf } from './listing.js';
-import { nodesOption, readNodes } from './nodes.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { type Column, plural, table } from '../../shared/table.ts';
+import { memberOf } from './listing.ts';
+import { nodesOption, readNodes } from './nodes.ts';
 
 interface Options {
   readonly nodes: string;

@@ -1,6 +1,6 @@
 /** Skips the title rows that a spreadsheet may have above the header of a table of nodes. */
-import { showText } from '../../shared/key.js';
-import type { Fail, Listing, WrittenLine } from './listing.js';
+import { showText } from '../../shared/key.ts';
+import type { Fail, Listing, WrittenLine } from './listing.ts';
 
 /** The parts of the reader of node lists that tell a title from a node. */
 export interface TableReader {

@@ -1,8 +1,8 @@
 /** Shows a run that was saved without its trace. Only the system's code could produce the events, so this lists the actions. */
 import { describeInvariant, type Run } from '@dsys/sim';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError } from '../../shared/exit.js';
-import { showLines } from '../../shared/key.js';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError } from '../../shared/exit.ts';
+import { showLines } from '../../shared/key.ts';
 
 interface ListOptions {
   readonly html: string | undefined;

@@ -1,18 +1,18 @@
 import { diagramOfTrace, htmlPage, type Section, sequenceShape } from '@dsys/drawing';
 import { describeInvariant, transcript } from '@dsys/sim';
 import { type Command, Option } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT } from '../../shared/exit.js';
-import { checkOutput } from '../../shared/file.js';
-import { checkHeap } from '../../shared/heap.js';
-import { htmlOption, writeHtml } from '../../shared/html.js';
-import { showLines } from '../../shared/key.js';
-import { Source } from '../../shared/source.js';
-import { count } from '../../shared/table.js';
-import { decodeUtf8 } from '../../shared/text.js';
-import { listActions } from './actions.js';
-import { readSavedTrace, type SavedTrace } from './saved-trace.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { checkOutput } from '../../shared/file.ts';
+import { checkHeap } from '../../shared/heap.ts';
+import { htmlOption, writeHtml } from '../../shared/html.ts';
+import { showLines } from '../../shared/key.ts';
+import { Source } from '../../shared/source.ts';
+import { count } from '../../shared/table.ts';
+import { decodeUtf8 } from '../../shared/text.ts';
+import { listActions } from './actions.ts';
+import { readSavedTrace, type SavedTrace } from './saved-trace.ts';
 
 interface Options {
   readonly html?: string;

@@ -1,7 +1,7 @@
 /** Reads a saved run, with or without its `trace`, or a trace alone, and checks every field. */
 import type { TracedEvent } from '@dsys/drawing';
 import { parseRun, type Run } from '@dsys/sim';
-import { inputError } from '../../shared/exit.js';
+import { inputError } from '../../shared/exit.ts';
 
 export interface SavedTrace {
   /** Null if the file does not specify it. */

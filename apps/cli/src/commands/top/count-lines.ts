@@ -1,6 +1,6 @@
 import type { SpaceSaving } from '@dsys/cms';
-import type { KeySource, KeysRead } from '../../shared/keys.js';
-import { allFit, LinePacker } from '../../shared/packed-lines.js';
+import type { KeySource, KeysRead } from '../../shared/keys.ts';
+import { allFit, LinePacker } from '../../shared/packed-lines.ts';
 
 /** Longest key that TopK keeps. */
 export const MAX_WATCHED_BYTES = 65_536;

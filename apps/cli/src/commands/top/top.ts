@@ -1,14 +1,14 @@
 import { type SpaceSaving, TopK } from '@dsys/cms';
 import type { Command } from 'commander';
-import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, inputError, usageError } from '../../shared/exit.js';
-import { checkOutput } from '../../shared/file.js';
-import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.js';
-import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, skippedLinesText } from '../../shared/keys.js';
-import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.js';
-import { count, percent, plural, table } from '../../shared/table.js';
-import { countLines, MAX_WATCHED_BYTES } from './count-lines.js';
+import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, inputError, usageError } from '../../shared/exit.ts';
+import { checkOutput } from '../../shared/file.ts';
+import { type KeyType, type KeyValue, keyJson, showKey } from '../../shared/key.ts';
+import { type KeysRead, keyOptions, type LinesJson, linesJson, openKeys, skippedLinesText } from '../../shared/keys.ts';
+import { outOption, readSketch, writeSketch } from '../../shared/sketch-file.ts';
+import { count, percent, plural, table } from '../../shared/table.ts';
+import { countLines, MAX_WATCHED_BYTES } from './count-lines.ts';
 
 interface Options {
   readonly keys?: string | undefined;

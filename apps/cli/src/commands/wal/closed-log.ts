@@ -1,7 +1,7 @@
 import type { StoredRecord } from '@dsys/wal';
 import { type ClosedLog, readLog } from '@dsys/wal/file';
-import type { Context } from '../../shared/context.js';
-import { startProgress } from '../../shared/progress.js';
+import type { Context } from '../../shared/context.ts';
+import { startProgress } from '../../shared/progress.ts';
 
 /** A log that no node has open, and its records, up to the damage if there is any. */
 export interface ClosedRecords {

@@ -1,6 +1,6 @@
-import { showText } from '../../shared/key.js';
-import { count } from '../../shared/table.js';
-import type { LogScan } from './scan.js';
+import { showText } from '../../shared/key.ts';
+import { count } from '../../shared/table.ts';
+import type { LogScan } from './scan.ts';
 
 /** Corruption in a log, or a torn write left by a crash. */
 export interface Finding {

@@ -1,11 +1,11 @@
 import { Option } from 'commander';
-import { type CommandSpec, grouped, integerOption } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { EXIT, usageError } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { byteSize, count, plural, table } from '../../shared/table.js';
-import { faultJson, findingsOf } from './findings.js';
-import { type LogScan, type RecordEvent, scanLog } from './scan.js';
+import { type CommandSpec, grouped, integerOption } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { EXIT, usageError } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { byteSize, count, plural, table } from '../../shared/table.ts';
+import { faultJson, findingsOf } from './findings.ts';
+import { type LogScan, type RecordEvent, scanLog } from './scan.ts';
 
 interface InspectOptions {
   readonly records?: true;

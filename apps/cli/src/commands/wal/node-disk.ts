@@ -1,8 +1,8 @@
-import type { Context } from '../../shared/context.js';
-import { inputError } from '../../shared/exit.js';
-import { type ClosedRecords, readClosedLog } from './closed-log.js';
-import { PROTOCOLS, type ProtocolName, wrongProtocolError } from './owner.js';
-import { cannotReadLog } from './scan.js';
+import type { Context } from '../../shared/context.ts';
+import { inputError } from '../../shared/exit.ts';
+import { type ClosedRecords, readClosedLog } from './closed-log.ts';
+import { PROTOCOLS, type ProtocolName, wrongProtocolError } from './owner.ts';
+import { cannotReadLog } from './scan.ts';
 
 /**
  * Reads a stopped node's data folder with its protocol's reader, without modifying it. Throws an input error if the

@@ -1,6 +1,6 @@
-import type { Context } from '../../shared/context.js';
-import { type CommandError, inputError } from '../../shared/exit.js';
-import { readClosedLog } from './closed-log.js';
+import type { Context } from '../../shared/context.ts';
+import { type CommandError, inputError } from '../../shared/exit.ts';
+import { readClosedLog } from './closed-log.ts';
 
 /** The protocols that use a write-ahead log: command name and display name. */
 export const PROTOCOLS = {

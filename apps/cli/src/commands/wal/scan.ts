@@ -1,10 +1,10 @@
 /** Gathers the contents of a log's folder. Its memory grows with the segments and faults, not with the records. */
 import { existsSync } from 'node:fs';
 import { type InspectEvent, inspectLog } from '@dsys/wal/file';
-import type { Context } from '../../shared/context.js';
-import { CommandError, EXIT, inputError } from '../../shared/exit.js';
-import { cannotRead } from '../../shared/file.js';
-import { startProgress } from '../../shared/progress.js';
+import type { Context } from '../../shared/context.ts';
+import { CommandError, EXIT, inputError } from '../../shared/exit.ts';
+import { cannotRead } from '../../shared/file.ts';
+import { startProgress } from '../../shared/progress.ts';
 
 export type RecordEvent = Extract<InspectEvent, { type: 'record' }>;
 type WalkEnd = Extract<InspectEvent, { type: 'end' }>['end'];

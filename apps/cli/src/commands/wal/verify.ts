@@ -1,10 +1,10 @@
 import { Option } from 'commander';
-import type { CommandSpec } from '../../shared/command.js';
-import { EXIT } from '../../shared/exit.js';
-import { showText } from '../../shared/key.js';
-import { count, plural } from '../../shared/table.js';
-import { faultJson, findingsOf } from './findings.js';
-import { type LogScan, scanLog } from './scan.js';
+import type { CommandSpec } from '../../shared/command.ts';
+import { EXIT } from '../../shared/exit.ts';
+import { showText } from '../../shared/key.ts';
+import { count, plural } from '../../shared/table.ts';
+import { faultJson, findingsOf } from './findings.ts';
+import { type LogScan, scanLog } from './scan.ts';
 
 interface VerifyOptions {
   readonly strict?: true;

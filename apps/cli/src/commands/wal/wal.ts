@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { addCommand, type Outcome } from '../../shared/command.js';
-import type { Context } from '../../shared/context.js';
-import { inspectCommand } from './inspect.js';
-import { verifyCommand } from './verify.js';
+import { addCommand, type Outcome } from '../../shared/command.ts';
+import type { Context } from '../../shared/context.ts';
+import { inspectCommand } from './inspect.ts';
+import { verifyCommand } from './verify.ts';
 
 /** `dsys wal …`: the tools of `@dsys/wal`. */
 export function addTo(family: Command, context: Context, outcome: Outcome): void {

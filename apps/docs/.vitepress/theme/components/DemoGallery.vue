@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** All demos by group, as thumbnails. `detailed` adds each demo's description and package. */
 import { withBase } from 'vitepress';
-import { data as groups } from '../../../demos/demos.data.js';
+import { data as groups } from '../../../demos/demos.data.ts';
 
 defineProps<{ detailed?: boolean }>();
 </script>

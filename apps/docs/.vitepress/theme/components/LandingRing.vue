@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** The landing page's hash ring, with a button that removes one node. */
 import { computed, ref } from 'vue';
-import { at, bandPath } from '../../../demos/hashring/picture.js';
-import { data } from '../landing.data.js';
+import { at, bandPath } from '../../../demos/hashring/picture.ts';
+import { data } from '../landing.data.ts';
 
 const left = ref(false);
 const arcs = computed(() => (left.value ? data.after : data.before).arcs);

@@ -7,15 +7,15 @@
  *
  * `docs/decisions/0160-raft-lab.md` has the reasons and the rejected alternatives.
  */
-import type { CheckRequest, Progress, Verdict } from '../model.js';
-import { compile } from './compile.js';
-import { Meter } from './meter.js';
-import { PROPERTIES } from './properties.js';
-import { record } from './recording.js';
-import { SCOPE_NAMES } from './scope.js';
-import { adviceFor, BUDGET, search } from './search.js';
-import { shortestOf } from './shrink.js';
-import type { Subject } from './system.js';
+import type { CheckRequest, Progress, Verdict } from '../model.ts';
+import { compile } from './compile.ts';
+import { Meter } from './meter.ts';
+import { PROPERTIES } from './properties.ts';
+import { record } from './recording.ts';
+import { SCOPE_NAMES } from './scope.ts';
+import { adviceFor, BUDGET, search } from './search.ts';
+import { shortestOf } from './shrink.ts';
+import type { Subject } from './system.ts';
 
 const PROGRESS_INTERVAL_MS = 100;
 

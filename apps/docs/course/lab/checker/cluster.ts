@@ -1,11 +1,11 @@
 /** One run of the reader's nodes. It performs and records the scheduler's actions, and keeps the clients' state. */
 import type { Input, Output } from '@dsys/core';
 import { type Frame, named, type SimAction, type SimNode, type TimedAction, World } from '@dsys/sim';
-import type { LabNode } from './node.js';
-import type { Plan } from './plan.js';
-import { type Property, type Violation, ViolationError } from './properties.js';
-import { type Command, type LabTypes, nameOf } from './protocol.js';
-import { coreOf, type LabSystem, watcherOf } from './system.js';
+import type { LabNode } from './node.ts';
+import type { Plan } from './plan.ts';
+import { type Property, type Violation, ViolationError } from './properties.ts';
+import { type Command, type LabTypes, nameOf } from './protocol.ts';
+import { coreOf, type LabSystem, watcherOf } from './system.ts';
 
 export type Action = Parameters<typeof named>[0];
 

@@ -1,6 +1,6 @@
 /** Turns the reader's module into a function that evaluates it, with a guard in every loop. Lines keep their numbers. */
 import { type AnyNode, type Program as Module, parse } from 'acorn';
-import type { Failure } from '../../../runner/messages.js';
+import type { Failure } from '../../../runner/messages.ts';
 
 /** The stack frames of the reader's code have this file name, which `lineOf` looks for. */
 const FILE = 'your-code.ts';

@@ -1,5 +1,5 @@
-import type { Step } from '../model.js';
-import type { NodeEvent } from './protocol.js';
+import type { Step } from '../model.ts';
+import type { NodeEvent } from './protocol.ts';
 
 /** Finds the earlier of the two events that contradict each other, in a run with two leaders or two commands. */
 export class ConflictFinder {

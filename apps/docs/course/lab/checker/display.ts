@@ -1,8 +1,8 @@
 /** Turns the reader's data into short texts. The checker's verdict never depends on them. */
-import type { Field, LogEntry, NodeState } from '../model.js';
-import type { LabNode } from './node.js';
-import { isCommand, NO_OP, nameOf } from './protocol.js';
-import { show } from './scope.js';
+import type { Field, LogEntry, NodeState } from '../model.ts';
+import type { LabNode } from './node.ts';
+import { isCommand, NO_OP, nameOf } from './protocol.ts';
+import { show } from './scope.ts';
 
 const MAX_LOG_ENTRIES = 60;
 const MAX_FIELDS = 12;

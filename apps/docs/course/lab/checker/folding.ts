@@ -2,7 +2,7 @@
  * Shortens the fault-free phase of a recording. A cluster that is stuck repeats the same *exchange*: a timer fires, and
  * its messages and their replies arrive. An exchange is shown once, and its repetitions become one step.
  */
-import type { Step } from '../model.js';
+import type { Step } from '../model.ts';
 
 /** Returns the steps with the repeated exchanges from position `start` on folded. `start` is at least 1. */
 export function foldRepetitions(steps: readonly Step[], start: number): Step[] {

@@ -1,6 +1,6 @@
 import type { Frame } from '@dsys/sim';
-import type { Cluster } from './cluster.js';
-import type { Faults } from './faults.js';
+import type { Cluster } from './cluster.ts';
+import type { Faults } from './faults.ts';
 
 const MAX_DELIVERIES = 10;
 

@@ -1,8 +1,8 @@
 /** Checks the clients' history. A request and all its retries are one operation, from the first attempt to the first reply. */
 import { ILLEGAL, linearizable, type Model } from '@dsys/check';
 import type { Monitor } from '@dsys/sim';
-import { type Command, type LabTypes, nameOf } from './protocol.js';
-import { show } from './scope.js';
+import { type Command, type LabTypes, nameOf } from './protocol.ts';
+import { show } from './scope.ts';
 
 const STRING: Model<string> = {
   name: 'string',

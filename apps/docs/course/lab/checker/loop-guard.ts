@@ -1,4 +1,4 @@
-import { ViolationError } from './properties.js';
+import { ViolationError } from './properties.ts';
 
 const MAX_ITERATIONS = 100_000;
 

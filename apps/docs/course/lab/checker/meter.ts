@@ -1,4 +1,4 @@
-import type { Progress } from '../model.js';
+import type { Progress } from '../model.ts';
 
 /** Counts the work of a check. All budgets are counts and not times, so a verdict depends on the code alone. */
 export class Meter {

@@ -1,9 +1,9 @@
 /** The safety properties, as monitors of the simulator. */
 import type { Monitor, Report } from '@dsys/sim';
-import type { Stage } from '../model.js';
-import { linearizability } from './linearizability.js';
-import type { Property } from './properties.js';
-import { type LabTypes, NO_OP, type NodeEvent } from './protocol.js';
+import type { Stage } from '../model.ts';
+import { linearizability } from './linearizability.ts';
+import type { Property } from './properties.ts';
+import { type LabTypes, NO_OP, type NodeEvent } from './protocol.ts';
 
 /** Returns a monitor that folds the events of one type. */
 function monitorOf<Type extends NodeEvent['type'], State>(

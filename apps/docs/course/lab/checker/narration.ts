@@ -1,9 +1,9 @@
 /** Describes an event of a counterexample in sentences. */
 import type { Output } from '@dsys/core';
-import type { Message, NodeState } from '../model.js';
-import { labelOf } from './display.js';
-import { type Command, type LabTypes, NO_OP, nameOf } from './protocol.js';
-import { show } from './scope.js';
+import type { Message, NodeState } from '../model.ts';
+import { labelOf } from './display.ts';
+import { type Command, type LabTypes, NO_OP, nameOf } from './protocol.ts';
+import { show } from './scope.ts';
 
 const LIST = new Intl.ListFormat('en');
 

@@ -1,6 +1,6 @@
 /** The vocabulary in which the reader's node talks to the simulator. */
-import type { Role } from '../model.js';
-import type { Violation } from './properties.js';
+import type { Role } from '../model.ts';
+import type { Violation } from './properties.ts';
 
 /** A client's request. `client` and `seq` identify it, also in a retry. */
 export interface Command {

@@ -1,15 +1,15 @@
 /** Replays a failing run, and records it as plain data, because the page must never run the reader's code. */
 import type { Output } from '@dsys/core';
 import { type Frame, type SimAction, World } from '@dsys/sim';
-import type { Message, NodeState, Step } from '../model.js';
-import { ConflictFinder, conflictText } from './conflict.js';
-import { bodyOf, labelOf, shortened, stateOf } from './display.js';
-import { foldRepetitions } from './folding.js';
-import { effectsText, receiveText, requestText } from './narration.js';
-import { type Command, type LabTypes, nameOf } from './protocol.js';
-import { show } from './scope.js';
-import type { FailingRun } from './shrink.js';
-import { coreOf, FORMATS, type Subject, systemOf, watcherOf } from './system.js';
+import type { Message, NodeState, Step } from '../model.ts';
+import { ConflictFinder, conflictText } from './conflict.ts';
+import { bodyOf, labelOf, shortened, stateOf } from './display.ts';
+import { foldRepetitions } from './folding.ts';
+import { effectsText, receiveText, requestText } from './narration.ts';
+import { type Command, type LabTypes, nameOf } from './protocol.ts';
+import { show } from './scope.ts';
+import type { FailingRun } from './shrink.ts';
+import { coreOf, FORMATS, type Subject, systemOf, watcherOf } from './system.ts';
 
 /** A liveness failure records this many events after its faults, or after the request that is stuck. */
 const RECOVERY_STEPS = 40;

@@ -2,10 +2,10 @@
  * The fault-free phase, which checks liveness. Messages take 5 ms and timers are punctual, but one node may stay cut
  * off. The others must agree on a leader, apply and answer requests, and keep that leader for a while.
  */
-import type { Cluster } from './cluster.js';
-import type { RecoveryPlan } from './plan.js';
-import { type Property, ViolationError } from './properties.js';
-import { type Command, nameOf } from './protocol.js';
+import type { Cluster } from './cluster.ts';
+import type { RecoveryPlan } from './plan.ts';
+import { type Property, ViolationError } from './properties.ts';
+import { type Command, nameOf } from './protocol.ts';
 
 /**
  * The time limit behind a verdict. With election timeouts of up to 1 s, it allows 60 elections or more, so a correct

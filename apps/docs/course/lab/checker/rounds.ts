@@ -2,8 +2,8 @@
  * A run with faults is a series of rounds. A round helps one node to win an election, gives it requests, and lets only
  * some nodes hear from it. This reaches in a few events the logs that uniformly random faults almost never produce.
  */
-import type { Stage } from '../model.js';
-import type { Choices } from './choices.js';
+import type { Stage } from '../model.ts';
+import type { Choices } from './choices.ts';
 
 export interface Round {
   /**

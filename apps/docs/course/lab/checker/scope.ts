@@ -1,8 +1,8 @@
 /** The variables that the reader's module has in scope. They check their arguments, and leave the rest to a `Host`. */
 import { format } from 'node-inspect-extracted';
-import { LOOP_GUARD } from './compile.js';
-import { ViolationError } from './properties.js';
-import { type Command, isCommand } from './protocol.js';
+import { LOOP_GUARD } from './compile.ts';
+import { ViolationError } from './properties.ts';
+import { type Command, isCommand } from './protocol.ts';
 
 /** Maximum length of a message or a saved state, as JSON. */
 const MAX_JSON_LENGTH = 50_000;

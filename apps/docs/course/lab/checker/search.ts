@@ -1,12 +1,12 @@
 /** Looks for runs that violate a property. */
-import type { Stage } from '../model.js';
-import { Cluster } from './cluster.js';
-import type { Meter } from './meter.js';
-import { type Plan, planOf, skewedPlanOf } from './plan.js';
-import { Recovery, SHORT_TIMEOUT_SECONDS, TIMEOUT_SECONDS } from './recovery.js';
-import { Scheduler } from './scheduler.js';
-import { type FailingRun, failingRunOf } from './shrink.js';
-import { type Subject, systemOf } from './system.js';
+import type { Stage } from '../model.ts';
+import { Cluster } from './cluster.ts';
+import type { Meter } from './meter.ts';
+import { type Plan, planOf, skewedPlanOf } from './plan.ts';
+import { Recovery, SHORT_TIMEOUT_SECONDS, TIMEOUT_SECONDS } from './recovery.ts';
+import { Scheduler } from './scheduler.ts';
+import { type FailingRun, failingRunOf } from './shrink.ts';
+import { type Subject, systemOf } from './system.ts';
 
 /** The cost of a search that finds nothing. */
 export const BUDGET = 80_000;

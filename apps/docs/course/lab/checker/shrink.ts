@@ -1,11 +1,11 @@
 /** Reduces failing runs to one short run. */
 import { parseAction, shrink, type TimedAction } from '@dsys/sim';
-import { Cluster } from './cluster.js';
-import type { Meter } from './meter.js';
-import type { Plan } from './plan.js';
-import type { Violation } from './properties.js';
-import { Recovery, SHORT_TIMEOUT_SECONDS, TIMEOUT_SECONDS } from './recovery.js';
-import { type Subject, systemOf } from './system.js';
+import { Cluster } from './cluster.ts';
+import type { Meter } from './meter.ts';
+import type { Plan } from './plan.ts';
+import type { Violation } from './properties.ts';
+import { Recovery, SHORT_TIMEOUT_SECONDS, TIMEOUT_SECONDS } from './recovery.ts';
+import { type Subject, systemOf } from './system.ts';
 
 /** A shrunk run is only locally minimal, so several are shrunk, and the shortest is kept. */
 const CANDIDATES = 3;

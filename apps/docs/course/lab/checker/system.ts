@@ -1,12 +1,12 @@
 /** A cluster of the reader's nodes, as a system for the simulator. */
 import type { Protocol } from '@dsys/core';
 import type { SimNode, System, Watcher, Workload } from '@dsys/sim';
-import { Choices } from './choices.js';
-import type { Program } from './compile.js';
-import { monitorsOf } from './monitors.js';
-import { LabNode } from './node.js';
-import type { Plan } from './plan.js';
-import type { Command, LabTypes } from './protocol.js';
+import { Choices } from './choices.ts';
+import type { Program } from './compile.ts';
+import { monitorsOf } from './monitors.ts';
+import { LabNode } from './node.ts';
+import type { Plan } from './plan.ts';
+import type { Command, LabTypes } from './protocol.ts';
 
 export type LabSystem = System<LabTypes, Command>;
 

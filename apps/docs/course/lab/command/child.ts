@@ -1,6 +1,6 @@
 /** Checks one stage in a separate process, which the command can end if the code hangs. */
-import { checkStage } from '../checker/check.js';
-import type { CheckEvent, CheckRequest } from '../model.js';
+import { checkStage } from '../checker/check.ts';
+import type { CheckEvent, CheckRequest } from '../model.ts';
 
 const send = (event: CheckEvent): void => void process.send!(event);
 

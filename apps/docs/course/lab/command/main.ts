@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { textOfFile } from '../file-text.js';
+import { textOfFile } from '../file-text.ts';
 import {
   type CheckEvent,
   type CheckRequest,
@@ -12,8 +12,8 @@ import {
   TIMED_OUT,
   TIMEOUT_MS,
   type Verdict,
-} from '../model.js';
-import { reportOf, summaryOf } from './report.js';
+} from '../model.ts';
+import { reportOf, summaryOf } from './report.ts';
 
 const USAGE = 'Usage: npm run lab -- FILE [--stage N] [--json]';
 

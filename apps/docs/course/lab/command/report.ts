@@ -10,7 +10,7 @@ import {
   type Step,
   sentAt,
   type Verdict,
-} from '../model.js';
+} from '../model.ts';
 
 export function reportOf(stage: Stage, verdict: Verdict, code: string): string {
   return linesOf(titleOf(stage), verdict, code).map(printable).join('\n');

@@ -4,9 +4,9 @@ import { computed, ref, watch } from 'vue';
 import ClusterPicture from '../../../demos/player/ClusterPicture.vue';
 import '../../../demos/player/player.css';
 import SequenceDiagram from '../../../demos/player/SequenceDiagram.vue';
-import { useRounds } from '../../../demos/replicas/use-rounds.js';
-import { type Counterexample, sentAt } from '../model.js';
-import { diagramOf, type Picture, pictureAt } from './playback.js';
+import { useRounds } from '../../../demos/replicas/use-rounds.ts';
+import { type Counterexample, sentAt } from '../model.ts';
+import { diagramOf, type Picture, pictureAt } from './playback.ts';
 import StateTable from './StateTable.vue';
 import StatusFields from './StatusFields.vue';
 

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 /** Saves the reader's code as a file, or replaces it with a file or with our solution to the previous stage. */
 import { ref } from 'vue';
-import { textOfFile } from '../file-text.js';
-import type { Stage } from '../model.js';
+import { textOfFile } from '../file-text.ts';
+import type { Stage } from '../model.ts';
 
 const props = defineProps<{ stage: Stage; code: string; canRestore: boolean }>();
 const emit = defineEmits<{ replace: [code: string]; restore: [] }>();

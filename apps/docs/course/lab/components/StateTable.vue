@@ -2,7 +2,7 @@
 /** Each node's role, term and log, so that equal indexes line up. */
 import { computed } from 'vue';
 import NodeTable from '../../../demos/player/NodeTable.vue';
-import type { NodeState } from '../model.js';
+import type { NodeState } from '../model.ts';
 
 const props = defineProps<{ nodes: readonly NodeState[] }>();
 const length = computed(() => Math.max(...props.nodes.map(({ log }) => log?.length ?? 0)));

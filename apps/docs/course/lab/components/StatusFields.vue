@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The fields that the reader has added to `status()`. Those that differ from the previous step are marked. */
-import { hasChanged, type NodeState } from '../model.js';
+import { hasChanged, type NodeState } from '../model.ts';
 
 defineProps<{ nodes: readonly NodeState[]; before: readonly NodeState[] | undefined }>();
 </script>

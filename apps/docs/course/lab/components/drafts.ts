@@ -6,7 +6,7 @@
  *
  * Readers have both keys in their browsers, so the formats must stay: plain text, and a JSON array of texts.
  */
-import { draftKey, holdInMemory, isSaved, load, save } from '../../../runner/storage.js';
+import { draftKey, holdInMemory, isSaved, load, save } from '../../../runner/storage.ts';
 
 export const DRAFT_ID = 'course/lab';
 export const DRAFT_KEY = draftKey(DRAFT_ID);

@@ -5,8 +5,8 @@
 import type { Core, ProtocolTypes } from '@dsys/core';
 import type { Arrow, Diagram, Down } from '@dsys/drawing';
 import { named, type System, World } from '@dsys/sim';
-import type { Scene, Stage, Variant } from '../../../demos/player/scene.js';
-import { type Message, type Step, sentAt } from '../model.js';
+import type { Scene, Stage, Variant } from '../../../demos/player/scene.ts';
+import { type Message, type Step, sentAt } from '../model.ts';
 
 /** A message is only its label. */
 type Labels = Omit<ProtocolTypes, 'message'> & { message: string };

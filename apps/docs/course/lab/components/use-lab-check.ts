@@ -1,7 +1,7 @@
 /** Checks a stage in the sandbox, and stops code that does not return. */
 import { onBeforeUnmount, shallowRef } from 'vue';
-import { Sandbox } from '../../../runner/sandbox.js';
-import { type CheckEvent, type CheckRequest, type Progress, TIMED_OUT, TIMEOUT_MS, type Verdict } from '../model.js';
+import { Sandbox } from '../../../runner/sandbox.ts';
+import { type CheckEvent, type CheckRequest, type Progress, TIMED_OUT, TIMEOUT_MS, type Verdict } from '../model.ts';
 
 export function useLabCheck() {
   /** Null unless a check is running. */

@@ -8,8 +8,8 @@ import { testCluster as pbftCluster } from '@dsys/pbft/service-testing';
 import { raft } from '@dsys/raft';
 import { testCluster as raftCluster } from '@dsys/raft/service-testing';
 import { MAX_CHANNEL_NAME_BYTES } from '@dsys/transport';
-import type { ProtocolName } from '../model.js';
-import type { Service } from './definition.js';
+import type { ProtocolName } from '../model.ts';
+import type { Service } from './definition.ts';
 
 export type Client = Record<'call' | 'query', Record<string, (...args: unknown[]) => Promise<unknown>>>;
 

@@ -2,8 +2,8 @@
 import { defineService } from '@dsys/core/service';
 import { xxh32 } from '@dsys/hash';
 import { inspect } from 'node-inspect-extracted';
-import { describeError, evaluate } from '../../../runner/worker/evaluate.js';
-import type { Operation } from '../model.js';
+import { describeError, evaluate } from '../../../runner/worker/evaluate.ts';
+import type { Operation } from '../model.ts';
 
 export type Functions = Record<string, (state: object, ...args: unknown[]) => unknown>;
 

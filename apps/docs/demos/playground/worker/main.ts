@@ -1,10 +1,10 @@
 /** The playground's side of the sandbox. It answers each request with a view. */
-import type { Failure, Main } from '../../../runner/messages.js';
-import { captureConsole } from '../../../runner/worker/console.js';
-import { reportFailures } from '../../../runner/worker/evaluate.js';
-import type { Request, View } from '../model.js';
-import { loadDefinition } from './definition.js';
-import { Session } from './session.js';
+import type { Failure, Main } from '../../../runner/messages.ts';
+import { captureConsole } from '../../../runner/worker/console.ts';
+import { reportFailures } from '../../../runner/worker/evaluate.ts';
+import type { Request, View } from '../model.ts';
+import { loadDefinition } from './definition.ts';
+import { Session } from './session.ts';
 
 export const main: Main<Request, View | Failure> = ({ send, load }) => {
   const session = new Session();

@@ -1,8 +1,8 @@
 /** Crashes and restarts members, makes them lie, and compares their states. */
-import { describeError } from '../../../runner/worker/evaluate.js';
-import { type Member, PROTOCOLS, type ProtocolName } from '../model.js';
-import type { Cluster } from './clusters.js';
-import { checksumOf, type Definition, type Functions } from './definition.js';
+import { describeError } from '../../../runner/worker/evaluate.ts';
+import { type Member, PROTOCOLS, type ProtocolName } from '../model.ts';
+import type { Cluster } from './clusters.ts';
+import { checksumOf, type Definition, type Functions } from './definition.ts';
 
 interface Tracked {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** Holds the cluster's frames for one hop, so that the page can draw them, and loses those on a link that is cut. */
 import type { TestClusterOptions } from '@dsys/core/service';
-import { CLIENT, linkOf, type Message } from '../model.js';
+import { CLIENT, linkOf, type Message } from '../model.ts';
 
 const ROUTINE = /^(?:heartbeat|status|failover|version|bundle)/;
 const ACKNOWLEDGEMENTS = ['appendEntriesResult', 'accepted'];

@@ -1,11 +1,11 @@
 /** One cluster of the playground, and its client. Time is virtual, and passes only in `start` and `step`. */
 import { ManualClock } from '@dsys/core/driver';
-import { describeError } from '../../../runner/worker/evaluate.js';
-import { type Action, type Call, LATENCY_MS, type ProtocolName, type View } from '../model.js';
-import { type Client, startCluster } from './clusters.js';
-import { type Definition, describeValue, shorten } from './definition.js';
-import { Members } from './members.js';
-import { Network } from './network.js';
+import { describeError } from '../../../runner/worker/evaluate.ts';
+import { type Action, type Call, LATENCY_MS, type ProtocolName, type View } from '../model.ts';
+import { type Client, startCluster } from './clusters.ts';
+import { type Definition, describeValue, shorten } from './definition.ts';
+import { Members } from './members.ts';
+import { Network } from './network.ts';
 
 const CALL_TIMEOUT_MS = 15_000;
 const START_TIMEOUT_MS = 30_000;

@@ -4,6 +4,6 @@
  *
  * @module
  */
-export { BloomError, type BloomErrorCode } from '../../errors.js';
-export { GuavaBloomFilter, type GuavaOptions, type GuavaStrategy } from './guava-bloom-filter.js';
-export { guavaKey } from './guava-key.js';
+export { BloomError, type BloomErrorCode } from '../../errors.ts';
+export { GuavaBloomFilter, type GuavaOptions, type GuavaStrategy } from './guava-bloom-filter.ts';
+export { guavaKey } from './guava-key.ts';

@@ -9,4 +9,4 @@ export {
   NpmBloomFilter,
   type NpmBloomFilterJson,
   NpmFormatError,
-} from './npm-bloom-filter.js';
+} from './npm-bloom-filter.ts';

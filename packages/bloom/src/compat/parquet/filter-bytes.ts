@@ -19,11 +19,11 @@ import {
   writeZigzag,
   wrongType,
 } from '@dsys/codec';
-import { readWords, writeWords } from '../../binary-format.js';
-import { BloomFilter } from '../../filter/bloom-filter.js';
-import type { CoreBloomFilter } from '../../filter/core-bloom-filter.js';
-import { type ItemOptions, planBloomFilter } from '../../filter/sizing.js';
-import { I32, readStruct, STRUCT } from './thrift.js';
+import { readWords, writeWords } from '../../binary-format.ts';
+import { BloomFilter } from '../../filter/bloom-filter.ts';
+import type { CoreBloomFilter } from '../../filter/core-bloom-filter.ts';
+import { type ItemOptions, planBloomFilter } from '../../filter/sizing.ts';
+import { I32, readStruct, STRUCT } from './thrift.ts';
 
 const BLOCK_BYTES = 32;
 /** The largest filter that parquet-mr and Arrow accept. */

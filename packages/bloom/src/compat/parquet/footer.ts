@@ -7,8 +7,8 @@
  * column. Field IDs come from `parquet.thrift`.
  */
 import { ByteReader, readFixedBytes, readU32, readZigzag } from '@dsys/codec';
-import { BINARY, I32, I64, LIST, readBinary, readItems, readStruct, STRUCT } from './thrift.js';
-import { PARQUET_TYPES, type ParquetType } from './value.js';
+import { BINARY, I32, I64, LIST, readBinary, readItems, readStruct, STRUCT } from './thrift.ts';
+import { PARQUET_TYPES, type ParquetType } from './value.ts';
 
 /** A column chunk that has a filter. */
 export interface ParquetBloomFilterPlace {

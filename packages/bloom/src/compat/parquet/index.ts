@@ -9,6 +9,6 @@
  *
  * @module
  */
-export { parquetBitCount, readParquetBloomFilter, writeParquetBloomFilter } from './filter-bytes.js';
-export { findParquetBloomFilters, type ParquetBloomFilterPlace } from './footer.js';
-export { type ParquetType, type ParquetValue, parquetKey } from './value.js';
+export { parquetBitCount, readParquetBloomFilter, writeParquetBloomFilter } from './filter-bytes.ts';
+export { findParquetBloomFilters, type ParquetBloomFilterPlace } from './footer.ts';
+export { type ParquetType, type ParquetValue, parquetKey } from './value.ts';

@@ -12,8 +12,8 @@ import {
   writeU64Number,
   wrongType,
 } from '@dsys/codec';
-import { MAX_BITS } from '../../filter/sizing.js';
-import type { RedisBloomChunk } from './redis-bloom-filter.js';
+import { MAX_BITS } from '../../filter/sizing.ts';
+import type { RedisBloomChunk } from './redis-bloom-filter.ts';
 
 /** One sub-filter of a scalable filter. */
 export interface Layer {

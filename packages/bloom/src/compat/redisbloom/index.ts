@@ -4,10 +4,10 @@
  *
  * @module
  */
-export { BloomError, type BloomErrorCode } from '../../errors.js';
+export { BloomError, type BloomErrorCode } from '../../errors.ts';
 export {
   type RedisBloomChunk,
   RedisBloomFilter,
   type RedisKey,
   type ReserveOptions,
-} from './redis-bloom-filter.js';
+} from './redis-bloom-filter.ts';

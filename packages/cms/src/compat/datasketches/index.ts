@@ -3,6 +3,6 @@
  *
  * @module
  */
-export type { Count } from '../../counters/count.js';
-export { DataSketchesCountMin, type DataSketchesShape, type HashOptions } from './datasketches-count-min.js';
-export type { SeedRule } from './row-seeds.js';
+export type { Count } from '../../counters/count.ts';
+export { DataSketchesCountMin, type DataSketchesShape, type HashOptions } from './datasketches-count-min.ts';
+export type { SeedRule } from './row-seeds.ts';

@@ -16,8 +16,8 @@ import {
   writeU16,
   writeU64Lanes,
 } from '@dsys/codec';
-import { crc64 } from './crc64.js';
-import { inflateLzf } from './lzf.js';
+import { crc64 } from './crc64.ts';
+import { inflateLzf } from './lzf.ts';
 
 const MODULE = 7;
 const UNSIGNED = 2;

@@ -4,5 +4,5 @@
  *
  * @module
  */
-export type { Count } from '../../counters/count.js';
-export { type DumpOptions, RedisBloomCountMin, type RedisBloomShape } from './redisbloom-count-min.js';
+export type { Count } from '../../counters/count.ts';
+export { type DumpOptions, RedisBloomCountMin, type RedisBloomShape } from './redisbloom-count-min.ts';

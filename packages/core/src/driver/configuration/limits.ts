@@ -1,6 +1,6 @@
 import { outOfRange, resolveOptions } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
-import type { ExecutorLimits } from '../../executor/host.js';
+import type { ExecutorLimits } from '../../executor/host.ts';
 
 /** Limits on a node's memory use and flush duration. All are positive integers. */
 export interface DriverLimits extends ExecutorLimits {

@@ -1,7 +1,7 @@
 /** The share of the heap that a replicated log may use. */
-import { DEFAULT_SNAPSHOT_AFTER_ENTRIES, ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.js';
-import { type Clock, isSystemClock } from '../time/clock.js';
-import { heapLimitBytes } from './heap.js';
+import { DEFAULT_SNAPSHOT_AFTER_ENTRIES, ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.ts';
+import { type Clock, isSystemClock } from '../time/clock.ts';
+import { heapLimitBytes } from './heap.ts';
 
 /** A large state and a lagging follower multiply it, and a process may run several nodes. */
 const HEAP_SHARE = 1 / 16;

@@ -1,7 +1,7 @@
 /** The names of the options that all node classes share, as tables for `resolveOptions` from `@dsys/codec`. */
 import { resolveOptions } from '@dsys/codec';
-import { optionsOrIndex } from '../../protocol/options-or-index.js';
-import type { CallOptions } from '../requests/admission.js';
+import { optionsOrIndex } from '../../protocol/options-or-index.ts';
+import type { CallOptions } from '../requests/admission.ts';
 
 /**
  * The options that every node class passes on to its driver. A node class spreads this table into its own.

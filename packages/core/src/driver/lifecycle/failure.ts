@@ -1,10 +1,10 @@
 import { BrandedError, isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { errorsWithRemedy } from '../../executor/failure-marks.js';
-import type { Input } from '../../protocol/input.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import { linesOf, SafetyViolation } from '../../protocol/safety-violation.js';
-import { codeOf } from '../storage/load.js';
+import { errorsWithRemedy } from '../../executor/failure-marks.ts';
+import type { Input } from '../../protocol/input.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import { linesOf, SafetyViolation } from '../../protocol/safety-violation.ts';
+import { codeOf } from '../storage/load.ts';
 
 /** The component of a node that failed. */
 export type FailedPart = 'core' | 'state-machine' | 'storage' | 'transport';

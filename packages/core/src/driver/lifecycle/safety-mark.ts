@@ -8,7 +8,7 @@
  */
 import { wrongType } from '@dsys/codec';
 import type { SnapshotStore, Storage } from '@dsys/wal';
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../time/clock.ts';
 
 export const SAFETY_MARK = 'safety-violation';
 

@@ -11,13 +11,13 @@
  */
 
 import { BrandedError, requireOptions, resolveOptions, withoutUndefined } from '@dsys/codec';
-import type { CoreOf } from '../../protocol/core.js';
-import { incrementalRecovery, recoveryGeneratorOf } from '../../protocol/incremental-recovery.js';
-import type { Protocol, Recovered } from '../../protocol/protocol.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import type { DriverOptions } from '../configuration/options.js';
-import { Driver } from '../driver.js';
-import type { FrameAuthenticator } from '../network/authenticator.js';
+import type { CoreOf } from '../../protocol/core.ts';
+import { incrementalRecovery, recoveryGeneratorOf } from '../../protocol/incremental-recovery.ts';
+import type { Protocol, Recovered } from '../../protocol/protocol.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import type { DriverOptions } from '../configuration/options.ts';
+import { Driver } from '../driver.ts';
+import type { FrameAuthenticator } from '../network/authenticator.ts';
 
 /** `bootstrap` or `join` was called with storage that is already initialized. Its `name` is `'AlreadyBegun'`. */
 export class AlreadyInitialized extends BrandedError {

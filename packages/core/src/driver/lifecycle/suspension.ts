@@ -8,7 +8,7 @@
  * `docs/decisions/0122-missing-directories.md` has the reasons.
  */
 import type { Storage } from '@dsys/wal';
-import type { Log } from '../telemetry/hooks.js';
+import type { Log } from '../telemetry/hooks.ts';
 
 /** Returns full sentences that tell an operator what to do if this directory is lost. */
 type DirectoryRemedy = (directory: string) => string;

@@ -12,7 +12,7 @@
  */
 import { isDecodeError, isError } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { FrameAuthenticator } from './authenticator.js';
+import type { FrameAuthenticator } from './authenticator.ts';
 
 /** The reason why an incoming frame was dropped. */
 export type FrameFault = 'full' | 'unverified' | 'malformed';

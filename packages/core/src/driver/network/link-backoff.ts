@@ -7,7 +7,7 @@
  * decays to 0. Commits are no evidence against it, because small entries commit on any link.
  */
 import type { NodeId } from '@dsys/transport';
-import { maxTransferMs } from '../../algorithms/slow-links.js';
+import { maxTransferMs } from '../../algorithms/slow-links.ts';
 
 /** A backoff falls to 0 within this time, or within `DECAY_BACKOFFS` times its length if that is longer. */
 const DECAY_MS = 60_000;

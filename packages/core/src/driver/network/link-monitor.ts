@@ -8,10 +8,10 @@
  * `docs/decisions/0114-slow-links.md` has the reasons.
  */
 import type { NodeId, Transport } from '@dsys/transport';
-import { maxTransferMs, type SlowLinkHint } from '../../algorithms/slow-links.js';
-import type { SlowLinkHooks } from '../../protocol/core.js';
-import type { Clock } from '../time/clock.js';
-import { type Arrival, LinkBackoff } from './link-backoff.js';
+import { maxTransferMs, type SlowLinkHint } from '../../algorithms/slow-links.ts';
+import type { SlowLinkHooks } from '../../protocol/core.ts';
+import type { Clock } from '../time/clock.ts';
+import { type Arrival, LinkBackoff } from './link-backoff.ts';
 
 /** Heartbeats are less than half a timeout apart, so a hint arrives in time at this rate. */
 const HINTS_PER_TIMEOUT = 4;

@@ -1,5 +1,5 @@
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Peer } from '../../protocol/output.js';
+import type { Peer } from '../../protocol/output.ts';
 
 /** Callbacks for rejected and changed peer addresses. */
 export interface PeersHooks {

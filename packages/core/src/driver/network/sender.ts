@@ -1,6 +1,6 @@
 import type { Lane, NodeId, SendResult, Transport } from '@dsys/transport';
-import type { Counts } from '../telemetry/metrics.js';
-import type { FrameAuthenticator } from './authenticator.js';
+import type { Counts } from '../telemetry/metrics.ts';
+import type { FrameAuthenticator } from './authenticator.ts';
 
 /** The parts and callbacks that a sender needs. */
 export interface SenderOptions<Message> {

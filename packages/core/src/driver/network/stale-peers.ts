@@ -1,12 +1,12 @@
 /** Runs the peer exchange on a driver, and reports a node that it cannot help. */
 import type { NodeId, Transport } from '@dsys/transport';
-import { isExchangeFrame } from '../../peer-exchange/frames.js';
-import { PeerExchange } from '../../peer-exchange/peer-exchange.js';
-import type { MembershipView } from '../../protocol/core.js';
-import type { Peer } from '../../protocol/output.js';
-import type { HealthWarning } from '../telemetry/health.js';
-import type { Clock } from '../time/clock.js';
-import type { Peers } from './peers.js';
+import { isExchangeFrame } from '../../peer-exchange/frames.ts';
+import { PeerExchange } from '../../peer-exchange/peer-exchange.ts';
+import type { MembershipView } from '../../protocol/core.ts';
+import type { Peer } from '../../protocol/output.ts';
+import type { HealthWarning } from '../telemetry/health.ts';
+import type { Clock } from '../time/clock.ts';
+import type { Peers } from './peers.ts';
 
 /** A transport whose owner finds and admits unlisted members itself, as a service does. */
 export interface DiscoveringTransport extends Transport {

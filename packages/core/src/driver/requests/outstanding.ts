@@ -1,8 +1,8 @@
 import { assert } from '@dsys/codec';
-import type { Ref } from '../../protocol/input.js';
-import type { Answer, Unknown } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import { RequestTable } from './request-table.js';
+import type { Ref } from '../../protocol/input.ts';
+import type { Answer, Unknown } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import { RequestTable } from './request-table.ts';
 
 /** The request may have taken effect, or may take effect later. */
 export const UNKNOWN: Unknown = { outcome: 'unknown' };

@@ -1,13 +1,13 @@
 /** Submits requests to a running node: checks their arguments, applies admission control, and queues them. */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
-import type { Ref } from '../../protocol/input.js';
-import { optionsOrIndex } from '../../protocol/options-or-index.js';
-import type { Answer } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import type { Components } from '../components.js';
-import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
-import { BUSY, type Busy, type CallOptions, checkedInput, checkSignal, type InputOptions } from './admission.js';
-import { UNKNOWN } from './outstanding.js';
+import type { Ref } from '../../protocol/input.ts';
+import { optionsOrIndex } from '../../protocol/options-or-index.ts';
+import type { Answer } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import type { Components } from '../components.ts';
+import { CALL_OPTION_NAMES } from '../configuration/option-names.ts';
+import { BUSY, type Busy, type CallOptions, checkedInput, checkSignal, type InputOptions } from './admission.ts';
+import { UNKNOWN } from './outstanding.ts';
 
 const INPUT_OPTION_NAMES = { signal: true, bytes: true, isUrgent: true } as const;
 

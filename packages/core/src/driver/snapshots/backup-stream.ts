@@ -5,7 +5,7 @@
  * and a reader may never come, as when `writeFile` cannot create its file. The snapshot is therefore closed after a
  * minute without a read. A later reader opens it again, which fails only if it has been replaced.
  */
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../time/clock.ts';
 
 const HOLD_MS = 60_000;
 

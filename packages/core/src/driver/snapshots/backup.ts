@@ -4,14 +4,14 @@
  */
 import { resolveOptions, wrongType } from '@dsys/codec';
 import type { SnapshotStore } from '@dsys/wal';
-import { refusedReads } from '../../executor/failure-marks.js';
-import type { SnapshotHead } from '../../snapshots/snapshot-head.js';
-import { CALL_OPTION_NAMES } from '../configuration/option-names.js';
-import type { ReadResult } from '../log-node.js';
-import type { CallOptions } from '../requests/admission.js';
-import type { DriverStatus } from '../telemetry/status.js';
-import { type Clock, systemClock } from '../time/clock.js';
-import { BackupStream } from './backup-stream.js';
+import { refusedReads } from '../../executor/failure-marks.ts';
+import type { SnapshotHead } from '../../snapshots/snapshot-head.ts';
+import { CALL_OPTION_NAMES } from '../configuration/option-names.ts';
+import type { ReadResult } from '../log-node.ts';
+import type { CallOptions } from '../requests/admission.ts';
+import type { DriverStatus } from '../telemetry/status.ts';
+import { type Clock, systemClock } from '../time/clock.ts';
+import { BackupStream } from './backup-stream.ts';
 
 /** A read times out after one election timeout, so this allows a minute with the default options. */
 const MAX_READ_ATTEMPTS = 100;

@@ -5,9 +5,9 @@
  * committing, the rescue backup with the highest index among all its nodes contains every acknowledged write.
  */
 import { SnapshotDigest } from '@dsys/wal';
-import { SnapshotRefused } from '../../executor/failure-marks.js';
-import type { SnapshotHead } from '../../snapshots/snapshot-head.js';
-import type { Clock } from '../time/clock.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
+import type { SnapshotHead } from '../../snapshots/snapshot-head.ts';
+import type { Clock } from '../time/clock.ts';
 
 /** A rescue backup that is ready to read, or the reason why there is none. */
 export type RescueResult =

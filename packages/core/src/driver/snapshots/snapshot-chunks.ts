@@ -1,11 +1,11 @@
 /** Chunked snapshot I/O: reads for a lagging peer, and writes of a snapshot that a peer is sending. */
 import { joinBytes } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore, SnapshotWriter } from '@dsys/wal';
-import { refusedReads } from '../../executor/failure-marks.js';
-import type { ReadSnapshot, WriteSnapshot } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import { type Completion, completion } from '../loop.js';
-import { codeOf } from '../storage/load.js';
+import { refusedReads } from '../../executor/failure-marks.ts';
+import type { ReadSnapshot, WriteSnapshot } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import { type Completion, completion } from '../loop.ts';
+import { codeOf } from '../storage/load.ts';
 
 /** The store of snapshots, and the callbacks for results. */
 export interface SnapshotChunksOptions<V extends ProtocolTypes> {

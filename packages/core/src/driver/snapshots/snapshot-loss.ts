@@ -1,6 +1,6 @@
 /** Writes files again from memory after the storage has reported that snapshots were deleted. */
 import type { Storage } from '@dsys/wal';
-import type { Clock } from '../time/clock.js';
+import type { Clock } from '../time/clock.ts';
 
 const RETRY_MS = 1_000;
 

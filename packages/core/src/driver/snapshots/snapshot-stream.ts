@@ -1,4 +1,4 @@
-import { SnapshotRefused } from '../../executor/failure-marks.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
 
 type Chunk = IteratorResult<Uint8Array>;
 

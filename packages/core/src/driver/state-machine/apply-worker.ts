@@ -6,15 +6,15 @@
  */
 import { isUint8Array } from '@dsys/codec';
 import type { SnapshotInfo, SnapshotStore } from '@dsys/wal';
-import type { ApplyWork } from '../../executor/apply-queue.js';
-import type { Entry } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import type { StateMachine } from '../../protocol/state-machine.js';
-import { type Completion, completion } from '../loop.js';
-import { SnapshotStream } from '../snapshots/snapshot-stream.js';
-import type { Clock } from '../time/clock.js';
-import { TimeSlicer } from '../time/yield.js';
-import type { BatchSizer } from './batch-sizer.js';
+import type { ApplyWork } from '../../executor/apply-queue.ts';
+import type { Entry } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import type { StateMachine } from '../../protocol/state-machine.ts';
+import { type Completion, completion } from '../loop.ts';
+import { SnapshotStream } from '../snapshots/snapshot-stream.ts';
+import type { Clock } from '../time/clock.ts';
+import { TimeSlicer } from '../time/yield.ts';
+import type { BatchSizer } from './batch-sizer.ts';
 
 /** The state machine, and the callbacks for its results. */
 export interface ApplyWorkerOptions<V extends ProtocolTypes> {
@@ -34,7 +34,7 @@ export interface ApplyWorkerOptions<V extends ProtocolTypes> {
 }
 
 /** Thrown by a snapshot stream if the state is intact but cannot be written now. The node keeps running. */
-import { SnapshotRefused } from '../../executor/failure-marks.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
 
 export { SnapshotRefused };
 

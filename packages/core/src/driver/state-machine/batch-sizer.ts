@@ -8,7 +8,7 @@
  * The size stays between `MIN_ENTRIES` and `GROWTH` times the largest batch. Each fast batch multiplies it by `GROWTH`, so
  * five of them undo any reduction below the default `applyEntries`. Two batches of one entry replace the fixed cost.
  */
-import { SLICE_MS } from '../time/yield.js';
+import { SLICE_MS } from '../time/yield.ts';
 
 const FIRST_ENTRIES = 8;
 /** A batch of one entry would not show what a further entry costs. */

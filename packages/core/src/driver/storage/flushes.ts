@@ -1,9 +1,9 @@
 import type { Appended, Storage } from '@dsys/wal';
-import type { Executor } from '../../executor/executor.js';
-import type { Flush } from '../../executor/persist-queue.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import { type Completion, completion } from '../loop.js';
-import { codeOf } from './load.js';
+import type { Executor } from '../../executor/executor.ts';
+import type { Flush } from '../../executor/persist-queue.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import { type Completion, completion } from '../loop.ts';
+import { codeOf } from './load.ts';
 
 /** The storage, and the callbacks for the results of flushes. */
 export interface FlushesOptions<V extends ProtocolTypes> {

@@ -1,9 +1,9 @@
 import type { NodeId } from '@dsys/transport';
 import type { DamagedLog, Storage, StoredRecord } from '@dsys/wal';
-import type { Recovery } from '../../protocol/protocol.js';
-import type { StateMachine } from '../../protocol/state-machine.js';
-import { SAFETY_MARK } from '../lifecycle/safety-mark.js';
-import type { TimeSlicer } from '../time/yield.js';
+import type { Recovery } from '../../protocol/protocol.ts';
+import type { StateMachine } from '../../protocol/state-machine.ts';
+import { SAFETY_MARK } from '../lifecycle/safety-mark.ts';
+import type { TimeSlicer } from '../time/yield.ts';
 
 /** The contents of a node's storage. */
 export interface Loaded {

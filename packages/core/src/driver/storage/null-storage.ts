@@ -4,7 +4,7 @@
  */
 import { BrandedError } from '@dsys/codec';
 import type { Storage, StorageStatus } from '@dsys/wal';
-import type { StateMachine } from '../../protocol/state-machine.js';
+import type { StateMachine } from '../../protocol/state-machine.ts';
 
 /** The core used storage or a state machine, but the node was started without one. */
 export class MissingPart extends BrandedError {

@@ -1,10 +1,10 @@
 import { Listeners } from '@dsys/codec';
 import type { NodeId, TransportWarning } from '@dsys/transport';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import type { NodeFailed } from '../lifecycle/failure.js';
-import type { FrameFault } from '../network/frames.js';
-import { bindContext } from '../requests/async-context.js';
-import { callSafely } from './hooks.js';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import type { NodeFailed } from '../lifecycle/failure.ts';
+import type { FrameFault } from '../network/frames.ts';
+import { bindContext } from '../requests/async-context.ts';
+import { callSafely } from './hooks.ts';
 
 /** The events of a driver, by name. */
 export interface DriverEvents<V extends ProtocolTypes> {

@@ -1,7 +1,7 @@
 import type { TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
-import type { CheckedLimits } from '../configuration/limits.js';
-import type { Lag } from '../requests/admission.js';
+import type { CheckedLimits } from '../configuration/limits.ts';
+import type { Lag } from '../requests/admission.ts';
 
 /** A stable code for the reason why a node is not ready or not live. */
 export type HealthCode =

@@ -1,7 +1,7 @@
 import type { NodeId } from '@dsys/transport';
-import type { Input } from '../../protocol/input.js';
-import type { Output } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
+import type { Input } from '../../protocol/input.ts';
+import type { Output } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
 
 /** Severity of a log line. `error` needs immediate attention. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

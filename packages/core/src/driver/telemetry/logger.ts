@@ -1,7 +1,7 @@
 /** Turns the `log` option of a member or client into one kind of callback. */
 import { wrongType } from '@dsys/codec';
-import { bindContext } from '../requests/async-context.js';
-import { callSafely, type Log, type LogLevel } from './hooks.js';
+import { bindContext } from '../requests/async-context.ts';
+import { callSafely, type Log, type LogLevel } from './hooks.ts';
 
 /** A pino or winston logger, or `console`. */
 export type Logger = Readonly<Record<LogLevel, (...args: never[]) => unknown>>;

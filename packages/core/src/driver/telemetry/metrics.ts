@@ -5,8 +5,8 @@
  */
 import { isMap } from '@dsys/codec';
 import type { NodeId, SendResult } from '@dsys/transport';
-import type { FrameFault } from '../network/frames.js';
-import { callSafely } from './hooks.js';
+import type { FrameFault } from '../network/frames.ts';
+import { callSafely } from './hooks.ts';
 
 /** Labels of a measurement. */
 export type Attributes = Record<string, string>;

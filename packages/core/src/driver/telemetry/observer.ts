@@ -1,14 +1,14 @@
 import { maskAddress, maskAddressesIn } from '@dsys/codec';
 import type { NodeId, SendResult, TransportWarning } from '@dsys/transport';
-import type { Input } from '../../protocol/input.js';
-import type { Output } from '../../protocol/output.js';
-import type { ProtocolTypes } from '../../protocol/protocol-types.js';
-import type { DriverOptions } from '../configuration/options.js';
-import { type FrameFault, faultDetail } from '../network/frames.js';
-import type { PeersHooks } from '../network/peers.js';
-import { EventListeners } from './events.js';
-import { callSafely, type LogField, type LogLevel, type Trace } from './hooks.js';
-import { Counts, countOne, type Gauges, Metrics } from './metrics.js';
+import type { Input } from '../../protocol/input.ts';
+import type { Output } from '../../protocol/output.ts';
+import type { ProtocolTypes } from '../../protocol/protocol-types.ts';
+import type { DriverOptions } from '../configuration/options.ts';
+import { type FrameFault, faultDetail } from '../network/frames.ts';
+import type { PeersHooks } from '../network/peers.ts';
+import { EventListeners } from './events.ts';
+import { callSafely, type LogField, type LogLevel, type Trace } from './hooks.ts';
+import { Counts, countOne, type Gauges, Metrics } from './metrics.ts';
 
 /**
  * Minimum interval between two log lines of one kind, so that a misbehaving peer cannot flood the log. Each line

@@ -1,8 +1,8 @@
 import type { NodeId, TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
-import type { Peer } from '../../protocol/output.js';
-import type { Lag } from '../requests/admission.js';
-import type { Counts } from './metrics.js';
+import type { Peer } from '../../protocol/output.ts';
+import type { Lag } from '../requests/admission.ts';
+import type { Counts } from './metrics.ts';
 
 /** The current state and statistics of a node. */
 export interface DriverStatus {

@@ -8,7 +8,7 @@
  *                                        ├── up to half the duration late: timeout immediately
  *                                        ├────────────────────── later: queued frames first, then timeout if still due
  */
-import type { Clock } from './clock.js';
+import type { Clock } from './clock.ts';
 
 /** A timer that is this late reveals a pause. The frames that waited meanwhile are read within the same time. */
 const PAUSE_MS = 50;

@@ -1,5 +1,5 @@
 import { assert, outOfRange, wrongType } from '@dsys/codec';
-import type { Clock } from './clock.js';
+import type { Clock } from './clock.ts';
 
 interface Waker {
   readonly atMs: number;

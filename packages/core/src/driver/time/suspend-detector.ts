@@ -8,7 +8,7 @@
  * A step of the wall clock is indistinguishable from a suspend, so a step in either direction also counts. That costs a
  * leader one round of heartbeats. Gradual slewing stays within the tolerance.
  */
-import type { Clock } from './clock.js';
+import type { Clock } from './clock.ts';
 
 /** The clocks are not read at the same instant, and the wall clock has a resolution of 1 ms. */
 const TOLERANCE_MS = 2;

@@ -1,5 +1,5 @@
 /** Splits long work, such as recovery, into time slices, and yields to the event loop between them. */
-import { type Clock, systemClock } from './clock.js';
+import { type Clock, systemClock } from './clock.ts';
 
 /** Duration of a time slice, in milliseconds. Even with an overrun, it stays far below a heartbeat interval. */
 export const SLICE_MS = 10;

@@ -12,9 +12,9 @@
  */
 
 import type { NodeId } from '@dsys/transport';
-import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
-import type { Registry } from '../registry.js';
-import { ATTEMPTS_LEVEL, NO_MIGRATIONS } from './attempt-format.js';
+import { FULL_VALUES_LEVEL } from '../../values/value-format.ts';
+import type { Registry } from '../registry.ts';
+import { ATTEMPTS_LEVEL, NO_MIGRATIONS } from './attempt-format.ts';
 import {
   type Deployment,
   MAX_PATHS,
@@ -22,8 +22,8 @@ import {
   type ReleaseCommand,
   type Releases,
   type Versions,
-} from './format.js';
-import { isNewer, manifestFor, newestCommon } from './versions.js';
+} from './format.ts';
+import { isNewer, manifestFor, newestCommon } from './versions.ts';
 
 export const releasesAt = (active: Versions): Releases => ({ active, deployments: [], isRequested: false });
 

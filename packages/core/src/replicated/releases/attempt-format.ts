@@ -1,8 +1,8 @@
 /** The log entries and the snapshot field of migration attempts. All of them belong to format level 5. */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
-import { memberList, NAME } from '../wire-format.js';
-import { ERROR, VERSIONS, type Versions } from './format.js';
+import { memberList, NAME } from '../wire-format.ts';
+import { ERROR, VERSIONS, type Versions } from './format.ts';
 
 /** The format level from which members compare their results before a migration is activated. */
 export const ATTEMPTS_LEVEL = 5;

@@ -10,8 +10,8 @@
  * A shard refuses such calls instead, and its vote outlasts every epoch; see `shards/migration.ts`.
  */
 import { assert } from '@dsys/codec';
-import type { Registry } from '../registry.js';
-import { deploymentOf, isPermitted, pendingVersions, withReleases } from './activation.js';
+import type { Registry } from '../registry.ts';
+import { deploymentOf, isPermitted, pendingVersions, withReleases } from './activation.ts';
 import {
   ATTEMPTS_LEVEL,
   type Attempt,
@@ -19,8 +19,8 @@ import {
   type DryRunReport,
   type Migrations,
   NO_MIGRATIONS,
-} from './attempt-format.js';
-import type { Deployment, Versions } from './format.js';
+} from './attempt-format.ts';
+import type { Deployment, Versions } from './format.ts';
 
 export const DIFFERENT_RESULTS = 'the members got different results';
 

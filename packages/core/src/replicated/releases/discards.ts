@@ -1,6 +1,6 @@
 /** Validates a definition's `discards`, the paths at which its migration may lose data. */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { type PathPattern, parsePattern } from './path-patterns.js';
+import { type PathPattern, parsePattern } from './path-patterns.ts';
 
 const EXAMPLE = "{ 2: ['state.cache'] }";
 

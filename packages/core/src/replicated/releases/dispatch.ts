@@ -1,13 +1,13 @@
 /** Selects the version that runs a call. It depends only on the registry, so all members give the same answer. */
 
 import type { NodeId } from '@dsys/transport';
-import type { Call } from '../log-format.js';
-import type { Registry } from '../registry.js';
-import { activeVersions, dueMigration, isPermitted } from './activation.js';
-import { readyMigration } from './attempts.js';
-import type { Implementation, Versions } from './format.js';
-import type { Release } from './types.js';
-import { isAmong, manifestFor, releaseOf } from './versions.js';
+import type { Call } from '../log-format.ts';
+import type { Registry } from '../registry.ts';
+import { activeVersions, dueMigration, isPermitted } from './activation.ts';
+import { readyMigration } from './attempts.ts';
+import type { Implementation, Versions } from './format.ts';
+import type { Release } from './types.ts';
+import { isAmong, manifestFor, releaseOf } from './versions.ts';
 
 type Kind = 'commands' | 'queries';
 type Callee = Pick<Call, 'name' | 'signature'>;

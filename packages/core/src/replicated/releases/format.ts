@@ -1,8 +1,8 @@
 /** The log entries and the snapshot field of releases. They belong to format level 3, unless noted otherwise. */
 import * as f from '@dsys/codec/schema';
 import type { NodeId } from '@dsys/transport';
-import { MAX_TYPES } from '../../values/value-format.js';
-import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.js';
+import { MAX_TYPES } from '../../values/value-format.ts';
+import { NAME, PAYLOAD, RANDOM_ID } from '../wire-format.ts';
 
 /** The format level from which releases are activated through the log. */
 export const RELEASES_LEVEL = 3;

@@ -2,7 +2,7 @@
  * Distinguishes a field from a generated key, as in `state: { users: { [randomUUID()]: admin } }`. Such a key changes with every
  * start, so the cluster's state never has it, and no migration could add it.
  */
-import type { Handlers } from '../definition.js';
+import type { Handlers } from '../definition.ts';
 
 /** Words with hyphens, or an identifier with at most one short number: `daily-limit`, `nextInvoice`, `sha256`, `v2Orders`. */
 const NAME = /^\p{L}+(?:-\p{L}+)+$|^[\p{L}_$]+(?:\d{1,3}(?:\p{Lu}\p{Ll}+)*)?$/u;

@@ -1,6 +1,6 @@
 /** A multiset of values, which keeps only their 32-bit hashes. Those of a large one are outside the heap. */
 import { xxh32 } from '@dsys/codec';
-import { isObject } from '../../values/cbor/format.js';
+import { isObject } from '../../values/cbor/format.ts';
 
 const NO_HASHES = new Int32Array(0);
 const MIN_CAPACITY = 4;

@@ -1,8 +1,8 @@
 /** Finds lost data by comparing the counts of a migration's input and result. `migration-check.ts` states the rules. */
-import { HashMultiset, hashOf } from './hash-multiset.js';
-import { unmovedPatterns, type ValuesByPattern } from './moved-values.js';
-import { ITEMS, type PathPattern } from './path-patterns.js';
-import type { Pattern, PatternTree } from './pattern-tree.js';
+import { HashMultiset, hashOf } from './hash-multiset.ts';
+import { unmovedPatterns, type ValuesByPattern } from './moved-values.ts';
+import { ITEMS, type PathPattern } from './path-patterns.ts';
+import type { Pattern, PatternTree } from './pattern-tree.ts';
 
 export interface Loss {
   readonly path: PathPattern;

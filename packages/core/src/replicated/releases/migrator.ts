@@ -3,12 +3,12 @@
  * member that has none, such as one that replays its log, repeats the run and compares the checksums.
  */
 import { seededRandom, split, unit } from '@dsys/codec/random';
-import type { CommandRunner } from '../command-runner.js';
-import { messageOf } from '../errors.js';
-import { TRANSACTIONS_LEVEL } from '../format-level.js';
-import type { Registry } from '../registry.js';
-import type { Attempt } from './attempt-format.js';
-import { type HeapGuard, type MigrationContext, migrateCopy } from './migration-steps.js';
+import type { CommandRunner } from '../command-runner.ts';
+import { messageOf } from '../errors.ts';
+import { TRANSACTIONS_LEVEL } from '../format-level.ts';
+import type { Registry } from '../registry.ts';
+import type { Attempt } from './attempt-format.ts';
+import { type HeapGuard, type MigrationContext, migrateCopy } from './migration-steps.ts';
 
 export function migrationContext(now: number, seed: number, clusterId: string): MigrationContext {
   // The label separates the numbers from those of the command whose index equals the seed.

@@ -4,9 +4,9 @@
  * Guarantee: if the result has every value as often as the input, all have moved. The patterns together have then gained all
  * that they have lost, and each step below cancels only equal values, or excuses some.
  */
-import { HashMultiset, hashOf } from './hash-multiset.js';
-import { ITEMS, KEYS, type Step } from './path-patterns.js';
-import type { Pattern, PatternTree } from './pattern-tree.js';
+import { HashMultiset, hashOf } from './hash-multiset.ts';
+import { ITEMS, KEYS, type Step } from './path-patterns.ts';
+import type { Pattern, PatternTree } from './pattern-tree.ts';
 
 export type ValuesByPattern = Map<Pattern, HashMultiset>;
 

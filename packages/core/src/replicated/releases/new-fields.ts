@@ -8,15 +8,15 @@
  *
  * `docs/decisions/0117-mistakes-in-service-code.md` has the reasons, and the mistakes that cannot be detected.
  */
-import { applicationOf, type Handlers } from '../definition.js';
-import { StartupFailed } from '../errors.js';
-import type { Registry } from '../registry.js';
-import { activeVersions } from './activation.js';
-import type { Releases } from './format.js';
-import { isFieldName, looksLikeName } from './generated-keys.js';
-import { listPaths, statementsFor } from './path-text.js';
-import { type MissingPath, missingIn, pathsOf, type StatePath, undefinedInTexts } from './state-paths.js';
-import { manifestFor } from './versions.js';
+import { applicationOf, type Handlers } from '../definition.ts';
+import { StartupFailed } from '../errors.ts';
+import type { Registry } from '../registry.ts';
+import { activeVersions } from './activation.ts';
+import type { Releases } from './format.ts';
+import { isFieldName, looksLikeName } from './generated-keys.ts';
+import { listPaths, statementsFor } from './path-text.ts';
+import { type MissingPath, missingIn, pathsOf, type StatePath, undefinedInTexts } from './state-paths.ts';
+import { manifestFor } from './versions.ts';
 
 /** The code of the refusal and of its log line. PBFT also reports it in `health()`. */
 export const FIELD_MISSING = 'field-missing';

@@ -1,9 +1,9 @@
 /** Describes missing paths, and writes the code that adds them. */
 import { builtInClassOf } from '@dsys/codec';
-import { isObject } from '../../values/cbor/format.js';
-import { shortened } from '../../values/difference.js';
-import { expressionOf, isIdentifier, quoted } from './path-patterns.js';
-import type { MissingPath } from './state-paths.js';
+import { isObject } from '../../values/cbor/format.ts';
+import { shortened } from '../../values/difference.ts';
+import { expressionOf, isIdentifier, quoted } from './path-patterns.ts';
+import type { MissingPath } from './state-paths.ts';
 
 const MAX_LISTED = 10;
 /** With the rest of its warning, the code must fit in the 2,000 characters that the CLI shows. */

@@ -4,8 +4,8 @@
  * A plain object is a collection if an initial state has it as `{}`. The properties of any other are fields, however many
  * there are, so the patterns follow from what the user wrote.
  */
-import { HashMultiset } from './hash-multiset.js';
-import { ITEMS, isCovered, OTHER_FIELDS, type PathPattern, type Step } from './path-patterns.js';
+import { HashMultiset } from './hash-multiset.ts';
+import { ITEMS, isCovered, OTHER_FIELDS, type PathPattern, type Step } from './path-patterns.ts';
 
 /** These limits bound the number of patterns. Values beyond them are still counted, under a less specific pattern. */
 const MAX_PATTERNS = 100_000;

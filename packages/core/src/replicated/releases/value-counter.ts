@@ -3,15 +3,15 @@
  * no second copy of the input, which a migration may change in place, and is not confused by sorted or rekeyed records.
  */
 import { builtInClassOf } from '@dsys/codec';
-import { isObject } from '../../values/cbor/format.js';
-import { ObjectMap } from '../../values/cbor/object-map.js';
-import { type Kind, Walker } from '../../values/cbor/walker.js';
-import { lossIn, refusalOf } from '../../values/losses.js';
-import { temporalText } from '../../values/temporal.js';
-import { builtInTemporalOf, type RegisteredTypes } from '../../values/value-format.js';
-import { HashMultiset, hashOf } from './hash-multiset.js';
-import { ITEMS, KEYS, OTHER_FIELDS, type Step } from './path-patterns.js';
-import type { Counts, Pattern, PatternTree, Side } from './pattern-tree.js';
+import { isObject } from '../../values/cbor/format.ts';
+import { ObjectMap } from '../../values/cbor/object-map.ts';
+import { type Kind, Walker } from '../../values/cbor/walker.ts';
+import { lossIn, refusalOf } from '../../values/losses.ts';
+import { temporalText } from '../../values/temporal.ts';
+import { builtInTemporalOf, type RegisteredTypes } from '../../values/value-format.ts';
+import { HashMultiset, hashOf } from './hash-multiset.ts';
+import { ITEMS, KEYS, OTHER_FIELDS, type Step } from './path-patterns.ts';
+import type { Counts, Pattern, PatternTree, Side } from './pattern-tree.ts';
 
 type BuiltInKind = Exclude<Kind, 'registered' | 'Temporal'>;
 

@@ -1,6 +1,6 @@
 /** Tests in one pass whether a value has every field of an initial value, with the same class. */
 import type { BuiltInClass } from '@dsys/codec';
-import { classOf, isRecord } from './state-paths.js';
+import { classOf, isRecord } from './state-paths.ts';
 
 export interface Shape {
   readonly className: BuiltInClass | null;

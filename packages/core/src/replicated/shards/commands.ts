@@ -1,13 +1,13 @@
 /** The commands that every shard has in addition to the application's. */
-import { indexFloorAt } from '../index-floor.js';
-import { integer } from '../integer.js';
-import { dropFinishedDecisions, forget, read, resolve } from './home.js';
-import { abortImport, beginImport, endImport, importValues } from './import.js';
-import { dropIdleWaiters } from './lock-queue.js';
-import { forgetOrigin, recordOrigins } from './origins.js';
-import { finish, lock } from './participant.js';
-import { open, recount } from './restore-check.js';
-import { type EntryContext, hasPassed, type ShardState, type ShardTime, timeOf } from './state.js';
+import { indexFloorAt } from '../index-floor.ts';
+import { integer } from '../integer.ts';
+import { dropFinishedDecisions, forget, read, resolve } from './home.ts';
+import { abortImport, beginImport, endImport, importValues } from './import.ts';
+import { dropIdleWaiters } from './lock-queue.ts';
+import { forgetOrigin, recordOrigins } from './origins.ts';
+import { finish, lock } from './participant.ts';
+import { open, recount } from './restore-check.ts';
+import { type EntryContext, hasPassed, type ShardState, type ShardTime, timeOf } from './state.ts';
 
 const time = (_: ShardState, context: EntryContext): ShardTime => timeOf(context);
 

@@ -14,8 +14,8 @@
  * `docs/decisions/0090-shards.md` has the reasons for the design of shards.
  */
 import { assert } from '@dsys/codec';
-import { checkKeys, MAX_TRANSACTION_TIMEOUT_MS } from './limits.js';
-import { enqueue, isLocked } from './lock-queue.js';
+import { checkKeys, MAX_TRANSACTION_TIMEOUT_MS } from './limits.ts';
+import { enqueue, isLocked } from './lock-queue.ts';
 import {
   type Blocked,
   type Committed,
@@ -24,8 +24,8 @@ import {
   type Resolution,
   refused,
   type Values,
-} from './messages.js';
-import { refusalWhileClosed } from './restore-check.js';
+} from './messages.ts';
+import { refusalWhileClosed } from './restore-check.ts';
 import {
   type EntryContext,
   hasPassed,
@@ -36,8 +36,8 @@ import {
   type ShardTime,
   type Transaction,
   timeOf,
-} from './state.js';
-import { checkOwned, readValues, shardOf, writeValues } from './store.js';
+} from './state.ts';
+import { checkOwned, readValues, shardOf, writeValues } from './store.ts';
 
 /** Runs the application's command on copies, and returns its encoded result and the values that it has changed. */
 type Execute = (values: readonly KeyValue[]) => {

@@ -6,7 +6,7 @@
  * attempt gets a fencing token, which excludes the late requests of earlier attempts.
  */
 import { isUint8Array, wrongType } from '@dsys/codec';
-import { checkSize, MAX_VALUE_BYTES } from './limits.js';
+import { checkSize, MAX_VALUE_BYTES } from './limits.ts';
 import {
   type EntryContext,
   holdsWrites,
@@ -14,8 +14,8 @@ import {
   isImporting,
   type KeyValue,
   type ShardState,
-} from './state.js';
-import { checkOwned, countKeys, writeValues } from './store.js';
+} from './state.ts';
+import { checkOwned, countKeys, writeValues } from './store.ts';
 
 /** The reason why a command of an import had no effect. */
 export type ImportRefusal = 'in-use' | 'frozen' | 'superseded' | 'migrating' | 'other-state-version';

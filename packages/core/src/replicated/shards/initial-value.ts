@@ -3,12 +3,12 @@
  * a replay. So an edit of that function has no effect in production, although it has one in a new test cluster.
  */
 
-import { areEqualBytes } from '../../values/cbor/format.js';
-import { SHARD_FORMAT } from '../../values/value-format.js';
-import { encodeValue } from '../../values/values.js';
-import { type Handlers, handlersFor } from '../definition.js';
-import { StartupFailed } from '../errors.js';
-import { type CallFacts, runAsCommand } from '../running-command.js';
+import { areEqualBytes } from '../../values/cbor/format.ts';
+import { SHARD_FORMAT } from '../../values/value-format.ts';
+import { encodeValue } from '../../values/values.ts';
+import { type Handlers, handlersFor } from '../definition.ts';
+import { StartupFailed } from '../errors.ts';
+import { type CallFacts, runAsCommand } from '../running-command.ts';
 
 const INITIAL_CHANGED = 'initial-changed';
 

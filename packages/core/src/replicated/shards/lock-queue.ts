@@ -6,8 +6,8 @@
  * progress: a call that is dropped from it returns to its place with its next request. A call that ends gives up its
  * place, and sweeps drop the places of callers that have died.
  */
-import type { Blocked, Held } from './messages.js';
-import type { ShardState } from './state.js';
+import type { Blocked, Held } from './messages.ts';
+import type { ShardState } from './state.ts';
 
 const MAX_WAITERS = 1_000;
 const MAX_IDLE_SWEEPS = 2;

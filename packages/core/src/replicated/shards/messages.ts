@@ -1,5 +1,5 @@
 /** The arguments and replies of a shard's commands. */
-import type { KeyValue, Part, ShardTime, Transaction } from './state.js';
+import type { KeyValue, Part, ShardTime, Transaction } from './state.ts';
 
 /** A granted lock, with the values of its keys. */
 export interface Held {

@@ -5,8 +5,8 @@
  * restored shard keeps it, and an emptied one does not. Every shard records the origins of all others. A closed shard does
  * not open while a record differs from the origin that it describes.
  */
-import type { EntryContext, ShardState } from './state.js';
-import type { Summary } from './summary.js';
+import type { EntryContext, ShardState } from './state.ts';
+import type { Summary } from './summary.ts';
 
 /** Adds the origins that are not recorded yet, and returns this shard's own. */
 export function recordOrigins(

@@ -6,10 +6,10 @@
  * count. A new or restored cluster is closed, and opens only once its counts agree with those of every other shard. A
  * closed shard commits and finishes nothing, so the comparison is exact although the two sides are read at different times.
  */
-import { type Refused, refused } from './messages.js';
-import { lostOrigin } from './origins.js';
-import type { EntryContext, ShardState } from './state.js';
-import type { Summary } from './summary.js';
+import { type Refused, refused } from './messages.ts';
+import { lostOrigin } from './origins.ts';
+import type { EntryContext, ShardState } from './state.ts';
+import type { Summary } from './summary.ts';
 
 /** Precedes every command. A pause ends too, because it belonged to the backup. */
 export function closeIfRestored(state: ShardState, { clusterId }: EntryContext): void {

@@ -3,8 +3,8 @@
  * object. A shard groups its keys in buckets, so that an export can resume without visiting all of them.
  */
 import { xxh32 } from '@dsys/codec';
-import { checkKeys, MAX_VALUE_BYTES } from './limits.js';
-import type { KeyValue, ShardState } from './state.js';
+import { checkKeys, MAX_VALUE_BYTES } from './limits.ts';
+import type { KeyValue, ShardState } from './state.ts';
 
 const BUCKET_BITS = 10;
 const PAGE_KEYS = 1_000;

@@ -1,8 +1,8 @@
 /** Describes a shard without its values, for recovery and for operators. */
-import type { MigrationStatus } from '../releases/attempts.js';
-import { isImporting, type ShardState, type Transaction } from './state.js';
-import { countKeys } from './store.js';
-import type { ShardStatus } from './types.js';
+import type { MigrationStatus } from '../releases/attempts.ts';
+import { isImporting, type ShardState, type Transaction } from './state.ts';
+import { countKeys } from './store.ts';
+import type { ShardStatus } from './types.ts';
 
 const MAX_LISTED_KEYS = 100;
 

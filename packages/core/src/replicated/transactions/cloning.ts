@@ -1,6 +1,6 @@
 /** Lets `structuredClone` copy views and Temporal values, which the native function refuses. */
-import type { ValueFormat } from '../../values/value-format.js';
-import { copyValue } from '../../values/values.js';
+import type { ValueFormat } from '../../values/value-format.ts';
+import { copyValue } from '../../values/values.ts';
 
 type Clone = (value: unknown, options?: unknown) => unknown;
 

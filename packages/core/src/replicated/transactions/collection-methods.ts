@@ -1,8 +1,8 @@
 /** The methods of the view of a `Map` or `Set`. They pass each access to its draft. */
-import { isObject } from '../../values/cbor/format.js';
-import type { Collection, CollectionDraft, CollectionKind, Entry } from './collection-draft.js';
-import { DRAFT, INSPECT } from './draft.js';
-import { ViewIterator } from './view-iterator.js';
+import { isObject } from '../../values/cbor/format.ts';
+import type { Collection, CollectionDraft, CollectionKind, Entry } from './collection-draft.ts';
+import { DRAFT, INSPECT } from './draft.ts';
+import { ViewIterator } from './view-iterator.ts';
 
 export type View = Collection & { readonly [DRAFT]: CollectionDraft };
 export type Property = readonly [key: string | symbol, descriptor: PropertyDescriptor];

@@ -2,11 +2,11 @@
  * Dates and bytes have no views, because native code must be able to read them. A function gets a copy, whose contents the
  * commit writes back. So nothing that it does to the copy, such as `transfer()` on its buffer, can reach the state earlier.
  */
-import { areEqualBytes } from '../../values/cbor/format.js';
-import { type Loss, lossIn, TRANSFERRED } from '../../values/losses.js';
-import { digestOfChange, NO_WRITES, withValue } from '../digest.js';
-import type { Watched } from './draft.js';
-import { Source } from './hidden-fields.js';
+import { areEqualBytes } from '../../values/cbor/format.ts';
+import { type Loss, lossIn, TRANSFERRED } from '../../values/losses.ts';
+import { digestOfChange, NO_WRITES, withValue } from '../digest.ts';
+import type { Watched } from './draft.ts';
+import { Source } from './hidden-fields.ts';
 
 const { getTime } = Date.prototype;
 

@@ -5,9 +5,9 @@
  * The answer depends only on the state. A search takes longer than a scan, so large parts without such an instance are
  * remembered. A part can gain one only if a command stores an instance, or an object that was in the state already.
  */
-import { isObject } from '../../values/cbor/format.js';
-import { isCopied, type RegisteredType, type RegisteredTypes, typeOf } from '../../values/value-format.js';
-import { plainKindOf } from './draft.js';
+import { isObject } from '../../values/cbor/format.ts';
+import { isCopied, type RegisteredType, type RegisteredTypes, typeOf } from '../../values/value-format.ts';
+import { plainKindOf } from './draft.ts';
 
 /** Searching fewer objects again is cheaper than remembering the result. */
 const MIN_REMEMBERED_OBJECTS = 100;

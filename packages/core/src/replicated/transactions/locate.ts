@@ -1,9 +1,9 @@
 /** Finds the path of a value in the state. It runs only for a refusal, so that a command need not track paths. */
-import { isObject } from '../../values/cbor/format.js';
-import { accessorOf } from '../../values/cbor/walker.js';
-import { shortened } from '../../values/difference.js';
-import { plainKindOf } from './draft.js';
-import type { Overlay } from './overlay.js';
+import { isObject } from '../../values/cbor/format.ts';
+import { accessorOf } from '../../values/cbor/walker.ts';
+import { shortened } from '../../values/difference.ts';
+import { plainKindOf } from './draft.ts';
+import type { Overlay } from './overlay.ts';
 
 export interface Search {
   readonly root: unknown;

@@ -5,9 +5,9 @@
  * equal. An object that is in several containers has the path on which the command has reached it first.
  */
 import { builtInClassOf } from '@dsys/codec';
-import { type TemporalClass, temporalText } from '../../values/temporal.js';
-import { NO_WRITES, withBytes, withValue } from '../digest.js';
-import { draftOf, type Operation, type Place, type Scope } from './draft.js';
+import { type TemporalClass, temporalText } from '../../values/temporal.ts';
+import { NO_WRITES, withBytes, withValue } from '../digest.ts';
+import { draftOf, type Operation, type Place, type Scope } from './draft.ts';
 
 /** The key of a place whose `above` covers the whole path. */
 const HASHED = Symbol('hashed');

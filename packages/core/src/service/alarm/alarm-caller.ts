@@ -7,9 +7,9 @@
  * needs no retry here, because the alarm then stays due.
  */
 
-import type { Clock } from '../../driver/time/clock.js';
-import type { CallLimit } from '../../replicated/call-limit.js';
-import { NotApplied, OutcomeUnknown } from '../../replicated/errors.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { CallLimit } from '../../replicated/call-limit.ts';
+import { NotApplied, OutcomeUnknown } from '../../replicated/errors.ts';
 import {
   type Call,
   decodeCallResult,
@@ -17,13 +17,13 @@ import {
   encodeEntry,
   RESULT_KIND,
   stamped,
-} from '../../replicated/log-format.js';
-import type { Admission } from '../client/admission.js';
-import { Caller, type Submitted } from '../client/caller.js';
-import { deadlineIn, onAbort } from '../deadline.js';
-import type { Forwarder } from '../member/forwarder.js';
-import { FROM_SERVICE } from '../member/proposal-guard.js';
-import type { ServiceNode } from '../protocol.js';
+} from '../../replicated/log-format.ts';
+import type { Admission } from '../client/admission.ts';
+import { Caller, type Submitted } from '../client/caller.ts';
+import { deadlineIn, onAbort } from '../deadline.ts';
+import type { Forwarder } from '../member/forwarder.ts';
+import { FROM_SERVICE } from '../member/proposal-guard.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 /** Time for which a call waits for its session. */
 const SESSION_TIMEOUT_MS = 10_000;

@@ -1,5 +1,5 @@
 import { outOfRange } from '@dsys/codec';
-import type { UncheckedDefinition } from '../../replicated/definition.js';
+import type { UncheckedDefinition } from '../../replicated/definition.ts';
 
 /**
  * Refuses a definition that omits the alarm of its `previous`, because its timers would stop in silence. Call it for the

@@ -3,12 +3,12 @@
  * backup. A backup that was taken without a pause needs the option `pauseAlarm`, which takes effect before the first call.
  */
 
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import { NotApplied } from '../../replicated/errors.js';
-import type { Deadline } from '../deadline.js';
-import type { Task } from '../member/background-tasks.js';
-import type { LogAccess } from '../member/log-access.js';
-import type { Settings } from '../options.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import { NotApplied } from '../../replicated/errors.ts';
+import type { Deadline } from '../deadline.ts';
+import type { Task } from '../member/background-tasks.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import type { Settings } from '../options.ts';
 
 /** The parts of a member that a pause uses. */
 export interface PauseContext extends Pick<LogAccess, 'registry' | 'system' | 'trySystem'> {

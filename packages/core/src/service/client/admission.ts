@@ -7,12 +7,12 @@
  * `docs/decisions/0100-admission-control.md` has the reasons.
  */
 
-import { heapLimitBytes } from '../../driver/configuration/heap.js';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import { type Clock, isSystemClock } from '../../driver/time/clock.js';
-import { NotApplied } from '../../replicated/errors.js';
-import { interrupted } from '../deadline.js';
-import type { MetricSet } from '../telemetry/metric-set.js';
+import { heapLimitBytes } from '../../driver/configuration/heap.ts';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import { type Clock, isSystemClock } from '../../driver/time/clock.ts';
+import { NotApplied } from '../../replicated/errors.ts';
+import { interrupted } from '../deadline.ts';
+import type { MetricSet } from '../telemetry/metric-set.ts';
 
 /** Heap that the record and the promises of a waiting call take, without its arguments. */
 export const CALL_BYTES = 640;

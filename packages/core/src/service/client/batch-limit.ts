@@ -3,8 +3,8 @@
  * calls, so that it starts to batch after an upgrade. An outdated value is safe, because members validate every batch.
  */
 
-import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.js';
-import type { ClientRoutes } from './client-routes.js';
+import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.ts';
+import type { ClientRoutes } from './client-routes.ts';
 
 /** Age of a member's answer after which the next call asks again. */
 const REFRESH_MS = 10_000;

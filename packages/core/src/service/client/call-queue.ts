@@ -7,12 +7,12 @@
  * Under lasting overload, the oldest call is always about to time out. Starting it would spend the whole capacity on
  * results that come too late, so a call is dropped if it has less time left than calls have recently needed.
  */
-import { CongestionWindow } from '../../clients/congestion-window.js';
-import { bindContext } from '../../driver/requests/async-context.js';
-import type { Clock } from '../../driver/time/clock.js';
-import type { NotApplied } from '../../replicated/errors.js';
-import { type Deadline, type Interruption, interrupted, interruptionOf } from '../deadline.js';
-import { type Admission, withoutStack } from './admission.js';
+import { CongestionWindow } from '../../clients/congestion-window.ts';
+import { bindContext } from '../../driver/requests/async-context.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { NotApplied } from '../../replicated/errors.ts';
+import { type Deadline, type Interruption, interrupted, interruptionOf } from '../deadline.ts';
+import { type Admission, withoutStack } from './admission.ts';
 
 /** The limits on the calls in flight. The last call to start may exceed them. */
 export interface CallWindow {

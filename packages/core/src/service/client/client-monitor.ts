@@ -1,12 +1,12 @@
 /** The health, metrics and credentials of a remote client. The clients of all services share it. */
 
-import { CredentialMonitor } from '../../clients/credential-monitor.js';
-import type { HealthIssue, ServiceHealth } from '../../driver/telemetry/health.js';
-import type { Log } from '../../driver/telemetry/hooks.js';
-import { observeWarnings } from '../telemetry/member-telemetry.js';
-import { STATE_UNIT } from '../telemetry/meter-slot.js';
-import { MetricSet } from '../telemetry/metric-set.js';
-import { ClusterReplacement, pinClusterOf } from './cluster-replacement.js';
+import { CredentialMonitor } from '../../clients/credential-monitor.ts';
+import type { HealthIssue, ServiceHealth } from '../../driver/telemetry/health.ts';
+import type { Log } from '../../driver/telemetry/hooks.ts';
+import { observeWarnings } from '../telemetry/member-telemetry.ts';
+import { STATE_UNIT } from '../telemetry/meter-slot.ts';
+import { MetricSet } from '../telemetry/metric-set.ts';
+import { ClusterReplacement, pinClusterOf } from './cluster-replacement.ts';
 
 export interface ClientMonitorOptions {
   readonly log?: Log | undefined;

@@ -3,8 +3,8 @@
  * cluster can lack everything that the client has written, so the client refuses it, unless `pinCluster` is false.
  */
 import { wrongType } from '@dsys/codec';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { Log } from '../../driver/telemetry/hooks.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { Log } from '../../driver/telemetry/hooks.ts';
 
 export const CLUSTER_REPLACED = 'cluster-replaced';
 

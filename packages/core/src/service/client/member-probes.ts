@@ -5,9 +5,9 @@
  *
  * The calls to a member share one probe. It ends with the last of them, and closes its connection.
  */
-import type { Peer } from '../../protocol/output.js';
-import { ask, type Sender } from '../cluster/peer-queries.js';
-import { pause } from '../deadline.js';
+import type { Peer } from '../../protocol/output.ts';
+import { ask, type Sender } from '../cluster/peer-queries.ts';
+import { pause } from '../deadline.ts';
 
 /** The delay before each ping. On a fast network, a call is over before the first. */
 const INTERVAL_MS = 500;

@@ -4,11 +4,11 @@
  * A restored member keeps asking the members that it lists for as long as it is alone. Nothing is recorded, because both
  * clusters may have served calls: the member that stops must be able to start in isolation, so that its data can be read.
  */
-import type { Settings } from '../options.js';
-import { configuredMembers, type ServiceNode } from '../protocol.js';
-import type { DiskRecord } from './disk-record.js';
-import { askAll, mergePeers, type Sender } from './peer-queries.js';
-import { secondRestore } from './startup-errors.js';
+import type { Settings } from '../options.ts';
+import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { DiskRecord } from './disk-record.ts';
+import { askAll, mergePeers, type Sender } from './peer-queries.ts';
+import { secondRestore } from './startup-errors.ts';
 
 /** A restored cluster takes its ID from its first disk. */
 export const isRestoredDisk = ({ diskId, clusterId, initialMembers }: DiskRecord): boolean =>

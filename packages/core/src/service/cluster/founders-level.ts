@@ -12,10 +12,10 @@
 import { joinBytes } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { SnapshotStore } from '@dsys/wal';
-import { codeOf } from '../../driver/storage/load.js';
-import type { InitialMember } from '../../replicated/startup-rules.js';
-import { RANDOM_ID } from '../../replicated/wire-format.js';
-import type { Answer } from './peer-queries.js';
+import { codeOf } from '../../driver/storage/load.ts';
+import type { InitialMember } from '../../replicated/startup-rules.ts';
+import { RANDOM_ID } from '../../replicated/wire-format.ts';
+import type { Answer } from './peer-queries.ts';
 
 /** Stands for a cluster without a founders' level. */
 export const NO_LEVEL = 0;

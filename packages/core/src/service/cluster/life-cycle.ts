@@ -1,9 +1,9 @@
 /** What every kind of member shares: an abortable start, background tasks, and a shutdown that runs exactly once. */
-import type { Clock } from '../../driver/time/clock.js';
-import { NotApplied } from '../../replicated/errors.js';
-import { onAbort, pause } from '../deadline.js';
-import type { CommonSettings } from '../options.js';
-import type { ServiceEvents } from '../types.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { NotApplied } from '../../replicated/errors.ts';
+import { onAbort, pause } from '../deadline.ts';
+import type { CommonSettings } from '../options.ts';
+import type { ServiceEvents } from '../types.ts';
 
 /** The reason why a member stops. */
 export type CloseEvent = ServiceEvents['closed'];

@@ -1,6 +1,6 @@
 /** The remedy for a cluster that cannot elect a leader again. A member cannot tell a lost disk from one that is offline. */
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { ServiceNode } from '../protocol.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 /** With two voters, a single lost disk already ends the cluster. */
 export const hasTwoVoters = (node: ServiceNode): boolean => node.status().members?.voters.length === 2;

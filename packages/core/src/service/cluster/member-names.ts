@@ -1,7 +1,7 @@
 /** Decides whether the credentials of a request prove that its sender is a member. */
 import { outOfRange, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Credential } from './network.js';
+import type { Credential } from './network.ts';
 
 interface CredentialOptions {
   readonly memberNames?: string | readonly string[] | undefined;

@@ -1,11 +1,11 @@
 /** Sends a request to several nodes at once, and diagnoses a wrong secret or cluster name from their replies. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import type { Peer } from '../../protocol/output.js';
-import { messageOf, StartupFailed } from '../../replicated/errors.js';
-import { decodeReply, encodeRequest, type RequestBody } from '../../replicated/wire-format.js';
-import { deadlineIn, withSignal } from '../deadline.js';
-import { type Requester, RequestFailed } from './network.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { Peer } from '../../protocol/output.ts';
+import { messageOf, StartupFailed } from '../../replicated/errors.ts';
+import { decodeReply, encodeRequest, type RequestBody } from '../../replicated/wire-format.ts';
+import { deadlineIn, withSignal } from '../deadline.ts';
+import { type Requester, RequestFailed } from './network.ts';
 
 /** The parts of a node or client that send requests. */
 export interface Sender {

@@ -1,6 +1,6 @@
 /** The size limit of a NATS broker, which can fall while a service runs. */
 import type { Transport } from '@dsys/transport';
-import { NotApplied } from '../../replicated/errors.js';
+import { NotApplied } from '../../replicated/errors.ts';
 
 /** Returns the error for a call of `callBytes`, whose frame has `headerBytes` more, or null if the network can carry it. */
 export type SizeRefusal = (callBytes: number, headerBytes: number) => NotApplied | null;

@@ -16,10 +16,10 @@ import {
   type Transport,
   type WatchedTransport,
 } from '@dsys/transport';
-import type { Peer } from '../../protocol/output.js';
-import { encodeReply, MAX_PAYLOAD_BYTES, refusal } from '../../replicated/wire-format.js';
-import { type Requester, RequestFailed } from './network.js';
-import { describeLimit } from './transport-limit.js';
+import type { Peer } from '../../protocol/output.ts';
+import { encodeReply, MAX_PAYLOAD_BYTES, refusal } from '../../replicated/wire-format.ts';
+import { type Requester, RequestFailed } from './network.ts';
+import { describeLimit } from './transport-limit.ts';
 
 interface Part {
   readonly type: 'part';

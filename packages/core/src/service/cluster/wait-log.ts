@@ -1,5 +1,5 @@
-import type { Log } from '../../driver/telemetry/hooks.js';
-import type { Clock } from '../../driver/time/clock.js';
+import type { Log } from '../../driver/telemetry/hooks.ts';
+import type { Clock } from '../../driver/time/clock.ts';
 
 /** An ordinary start is shorter than this, and logs nothing. */
 const QUIET_MS = 2_000;

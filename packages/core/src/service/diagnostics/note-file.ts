@@ -2,8 +2,8 @@
  * Stores the note of `poison-detector.ts` as the first line of the file `running-call` in a data directory. The note must
  * only survive the process, so it is never synced. All releases ignore unknown files next to an existing log.
  */
-import { nodeModule } from '../../clients/runtime.js';
-import type { NoteFile } from './poison-detector.js';
+import { nodeModule } from '../../clients/runtime.ts';
+import type { NoteFile } from './poison-detector.ts';
 
 interface Files {
   openSync(path: string, flags: string): number;

@@ -7,8 +7,8 @@
  *
  * Guarantee: a note only causes log messages. It never changes which calls run, or prevents a start.
  */
-import type { Log } from '../../driver/telemetry/hooks.js';
-import { type CallIdentity, type CallTracker, describeCall, poisonRemedy } from '../../replicated/poison-call.js';
+import type { Log } from '../../driver/telemetry/hooks.ts';
+import { type CallIdentity, type CallTracker, describeCall, poisonRemedy } from '../../replicated/poison-call.ts';
 
 /** One line of text that outlives the process. Its methods are synchronous, and never throw. */
 export interface NoteFile {

@@ -3,11 +3,11 @@
  * so only the kinds of error that the runtime throws count as bugs.
  */
 
-import type { Log } from '../../driver/telemetry/hooks.js';
-import type { Clock } from '../../driver/time/clock.js';
-import type { ErrorListener } from '../../replicated/command-runner.js';
-import type { ThrownError } from '../../replicated/errors.js';
-import { stackOf } from '../../replicated/local-errors.js';
+import type { Log } from '../../driver/telemetry/hooks.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { ErrorListener } from '../../replicated/command-runner.ts';
+import type { ThrownError } from '../../replicated/errors.ts';
+import { stackOf } from '../../replicated/local-errors.ts';
 
 export const PROGRAMMING_ERROR = 'programming-error';
 

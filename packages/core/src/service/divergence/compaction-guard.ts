@@ -5,9 +5,9 @@
  * slots again, or a snapshot. A disputed member sends no snapshot, so the cluster would stop if it alone knew that these
  * slots are chosen. Raft has no such gap, because a follower's entries match by their terms.
  */
-import { SnapshotRefused } from '../../executor/failure-marks.js';
-import type { LogAccess } from '../member/log-access.js';
-import type { Quarantine } from './quarantine.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import type { Quarantine } from './quarantine.ts';
 
 /** No repair has the index 0. */
 const NO_OP = { type: 'cancelRepair', repairIndex: 0 } as const;

@@ -7,8 +7,8 @@
  *     replaced-state-INDEX-BOOT    a snapshot of the state that a repair replaced, which only an operator deletes
  */
 import type { SnapshotStore, Storage } from '@dsys/wal';
-import { refusedReads } from '../../executor/failure-marks.js';
-import { delegateTo } from '../cluster/disk-record.js';
+import { refusedReads } from '../../executor/failure-marks.ts';
+import { delegateTo } from '../cluster/disk-record.ts';
 
 export const MARKERS = { outvoted: 'excluded-at-', disputed: 'disputed-at-', copied: 'copied-at-' } as const;
 const REPLACED_STATE = 'replaced-state-';

@@ -1,8 +1,8 @@
 /** Counts the reports of a state check, and derives the verdict on one member's state. */
 import type { NodeId } from '@dsys/transport';
-import type { Checksum, Registry } from '../../replicated/registry.js';
-import { isDonorReady, openRepair } from '../../replicated/repairs.js';
-import type { ServiceNode } from '../protocol.js';
+import type { Checksum, Registry } from '../../replicated/registry.ts';
+import { isDonorReady, openRepair } from '../../replicated/repairs.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 export interface Tally {
   /** The reports of the current voters, except suspect states and those that a repair may be about to replace. */

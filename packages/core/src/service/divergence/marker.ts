@@ -1,6 +1,6 @@
 /** A durable flag with a log index: an empty file in the snapshot store, whose name ends with that index. */
 import type { SnapshotStore } from '@dsys/wal';
-import { writeFile } from './files.js';
+import { writeFile } from './files.ts';
 
 export class Marker {
   /** The log index, or null if the flag is not set. `store` makes a change durable. */

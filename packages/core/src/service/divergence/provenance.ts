@@ -6,11 +6,11 @@
  * this member's checksum, or a majority of them has it without counting any copy.
  */
 import type { SnapshotStore } from '@dsys/wal';
-import type { Registry } from '../../replicated/registry.js';
-import { REPAIR_LEVEL } from '../../replicated/repairs.js';
-import { MARKERS } from './files.js';
-import type { Tally } from './majority.js';
-import { Marker } from './marker.js';
+import type { Registry } from '../../replicated/registry.ts';
+import { REPAIR_LEVEL } from '../../replicated/repairs.ts';
+import { MARKERS } from './files.ts';
+import type { Tally } from './majority.ts';
+import { Marker } from './marker.ts';
 
 export class Provenance {
   readonly marker: Marker;

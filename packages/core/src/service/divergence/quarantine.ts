@@ -18,23 +18,23 @@
  */
 import type { NodeId } from '@dsys/transport';
 import type { Storage } from '@dsys/wal';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { CommandRunner } from '../../replicated/command-runner.js';
-import { NotApplied } from '../../replicated/errors.js';
-import type { Registry, Standing } from '../../replicated/registry.js';
-import { isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.js';
-import { NO_MAJORITY } from '../../replicated/wire-format.js';
-import type { BackgroundTasks } from '../member/background-tasks.js';
-import type { LogAccess } from '../member/log-access.js';
-import type { Settings } from '../options.js';
-import type { ServiceNode } from '../protocol.js';
-import type { MetricSet } from '../telemetry/metric-set.js';
-import { MARKERS } from './files.js';
-import { differ, silentVoters, tally, type Verdict, verdictOn } from './majority.js';
-import { Marker } from './marker.js';
-import { Provenance } from './provenance.js';
-import { EDITED, exclusionRemedy, withoutMajorityRemedy } from './remedies.js';
-import { keepState } from './replaced-state.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { CommandRunner } from '../../replicated/command-runner.ts';
+import { NotApplied } from '../../replicated/errors.ts';
+import type { Registry, Standing } from '../../replicated/registry.ts';
+import { isDonorReady, openRepair, REPAIR_LEVEL, repairAwaiting } from '../../replicated/repairs.ts';
+import { NO_MAJORITY } from '../../replicated/wire-format.ts';
+import type { BackgroundTasks } from '../member/background-tasks.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import type { Settings } from '../options.ts';
+import type { ServiceNode } from '../protocol.ts';
+import type { MetricSet } from '../telemetry/metric-set.ts';
+import { MARKERS } from './files.ts';
+import { differ, silentVoters, tally, type Verdict, verdictOn } from './majority.ts';
+import { Marker } from './marker.ts';
+import { Provenance } from './provenance.ts';
+import { EDITED, exclusionRemedy, withoutMajorityRemedy } from './remedies.ts';
+import { keepState } from './replaced-state.ts';
 
 /** The format level from which the reports in a log can exclude a member. */
 export const EXCLUSION_LEVEL = 5;

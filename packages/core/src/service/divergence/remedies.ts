@@ -1,13 +1,13 @@
 /** The remedies that a member prints if states differ. */
 
 import type { NodeId } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import { decodeBatch, isBatch } from '../../replicated/batch-format.js';
-import { decodeCall } from '../../replicated/log-format.js';
-import type { Checksum, Registry } from '../../replicated/registry.js';
-import { openRepair } from '../../replicated/repairs.js';
-import type { RegisteredTypes } from '../../values/value-format.js';
-import type { Stage } from './quarantine.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import { decodeBatch, isBatch } from '../../replicated/batch-format.ts';
+import { decodeCall } from '../../replicated/log-format.ts';
+import type { Checksum, Registry } from '../../replicated/registry.ts';
+import { openRepair } from '../../replicated/repairs.ts';
+import type { RegisteredTypes } from '../../values/value-format.ts';
+import type { Stage } from './quarantine.ts';
 
 export const EDITED =
   'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies and Node.js.';

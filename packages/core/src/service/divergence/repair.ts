@@ -3,19 +3,19 @@
  * one. A donor sends its state, and a second check confirms the result. Every step may fail, and is repeated with a backoff.
  */
 import type { NodeId } from '@dsys/transport';
-import { TimeSlicer } from '../../driver/time/yield.js';
-import { messageOf } from '../../replicated/errors.js';
-import type { Checksum } from '../../replicated/registry.js';
-import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../../replicated/repairs.js';
-import { deadlineIn, pause, withSignal } from '../deadline.js';
-import type { LogAccess } from '../member/log-access.js';
-import { durableSnapshot, type SnapshotContext } from '../member/snapshots.js';
-import type { StateCheck } from '../member/state-check.js';
-import type { ServiceNode } from '../protocol.js';
-import { differ, tally } from './majority.js';
-import type { Quarantine } from './quarantine.js';
-import type { ReplaceableMachine, StateCopy } from './replaceable-machine.js';
-import type { StateTransfer } from './state-transfer.js';
+import { TimeSlicer } from '../../driver/time/yield.ts';
+import { messageOf } from '../../replicated/errors.ts';
+import type { Checksum } from '../../replicated/registry.ts';
+import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../../replicated/repairs.ts';
+import { deadlineIn, pause, withSignal } from '../deadline.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import { durableSnapshot, type SnapshotContext } from '../member/snapshots.ts';
+import type { StateCheck } from '../member/state-check.ts';
+import type { ServiceNode } from '../protocol.ts';
+import { differ, tally } from './majority.ts';
+import type { Quarantine } from './quarantine.ts';
+import type { ReplaceableMachine, StateCopy } from './replaceable-machine.ts';
+import type { StateTransfer } from './state-transfer.ts';
 
 /** The parts of a member that its repair uses. */
 export interface RepairContext extends SnapshotContext, Pick<LogAccess, 'registry' | 'sync' | 'trySystem'> {

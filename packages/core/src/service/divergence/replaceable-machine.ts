@@ -5,10 +5,10 @@
  * A donor's state is older than the member's by the time that it arrives. So the member records the entries that it applies
  * during the transfer, and applies them again to the new state. Its applied index, log and vote never change.
  */
-import { SnapshotRefused } from '../../executor/failure-marks.js';
-import type { Entry } from '../../protocol/output.js';
-import type { StateMachine } from '../../protocol/state-machine.js';
-import type { Quarantine } from './quarantine.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
+import type { Entry } from '../../protocol/output.ts';
+import type { StateMachine } from '../../protocol/state-machine.ts';
+import type { Quarantine } from './quarantine.ts';
 
 /** The state, registry and sessions after the entry at `index`. */
 export interface StateCopy {

@@ -1,8 +1,8 @@
 /** Stores a member's state before it is replaced, because the majority or the operator may be wrong instead. */
 import type { Storage } from '@dsys/wal';
-import { SnapshotRefused } from '../../executor/failure-marks.js';
-import { messageOf } from '../../replicated/errors.js';
-import { replacedStateName, writeFile } from './files.js';
+import { SnapshotRefused } from '../../executor/failure-marks.ts';
+import { messageOf } from '../../replicated/errors.ts';
+import { replacedStateName, writeFile } from './files.ts';
 
 /** Resolves with a sentence that says where the state is. It rejects if the disk fails. */
 export async function keepState(

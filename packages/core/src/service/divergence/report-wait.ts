@@ -5,12 +5,12 @@
  * read barrier, unless a majority agrees by then. If all voters report, it stops with the last report, before all later
  * results. A voter that is slow or down changes nothing while the other reports are equal, or form a majority.
  */
-import type { Clock } from '../../driver/time/clock.js';
-import type { LogAccess } from '../member/log-access.js';
-import type { StateCheck } from '../member/state-check.js';
-import type { ServiceNode } from '../protocol.js';
-import { differ, tally } from './majority.js';
-import type { Quarantine } from './quarantine.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import type { StateCheck } from '../member/state-check.ts';
+import type { ServiceNode } from '../protocol.ts';
+import { differ, tally } from './majority.ts';
+import type { Quarantine } from './quarantine.ts';
 
 /** The parts of a member that the wait uses. */
 export interface ReportWaitContext extends Pick<LogAccess, 'registry' | 'sync'> {

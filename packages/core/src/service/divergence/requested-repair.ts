@@ -4,16 +4,16 @@
  */
 import { resolveOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import { NotApplied, OutcomeUnknown } from '../../replicated/errors.js';
-import type { Registry, Standing } from '../../replicated/registry.js';
-import { openRepair } from '../../replicated/repairs.js';
-import { type Deadline, interrupted, interruptionOf, pause } from '../deadline.js';
-import type { LogAccess } from '../member/log-access.js';
-import { checkCallOptions, deadlineOf, type Settings } from '../options.js';
-import { configuredMembers, type ServiceNode } from '../protocol.js';
-import type { RepairOptions, RepairStatus, ServiceCallOptions } from '../types.js';
-import { CANCEL, repairWarnings } from './remedies.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { NotApplied, OutcomeUnknown } from '../../replicated/errors.ts';
+import type { Registry, Standing } from '../../replicated/registry.ts';
+import { openRepair } from '../../replicated/repairs.ts';
+import { type Deadline, interrupted, interruptionOf, pause } from '../deadline.ts';
+import type { LogAccess } from '../member/log-access.ts';
+import { checkCallOptions, deadlineOf, type Settings } from '../options.ts';
+import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { RepairOptions, RepairStatus, ServiceCallOptions } from '../types.ts';
+import { CANCEL, repairWarnings } from './remedies.ts';
 
 /** The parts of a member that the requests use. */
 export interface RepairRequestContext extends Pick<LogAccess, 'registry' | 'system'> {

@@ -4,11 +4,11 @@
  */
 import * as f from '@dsys/codec/schema';
 import { type NodeId, type RequestReply, requestReply, type Transport } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import { deadlineIn, withSignal } from '../deadline.js';
-import type { BackgroundTasks } from '../member/background-tasks.js';
-import type { Quarantine } from './quarantine.js';
-import type { ReplaceableMachine, StateCopy } from './replaceable-machine.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { deadlineIn, withSignal } from '../deadline.ts';
+import type { BackgroundTasks } from '../member/background-tasks.ts';
+import type { Quarantine } from './quarantine.ts';
+import type { ReplaceableMachine, StateCopy } from './replaceable-machine.ts';
 
 interface ChunkRequest {
   readonly type: 'chunkRequest';

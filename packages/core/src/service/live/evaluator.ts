@@ -7,9 +7,9 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { bindContext } from '../../driver/requests/async-context.js';
-import type { Clock } from '../../driver/time/clock.js';
-import { onAbort, pause } from '../deadline.js';
+import { bindContext } from '../../driver/requests/async-context.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import { onAbort, pause } from '../deadline.ts';
 
 /** The encoded result of a query, and its digest. */
 export interface LiveResult {

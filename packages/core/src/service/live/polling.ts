@@ -3,9 +3,9 @@
  * that any member has shown before. Results therefore stay in log order across failovers, and a member that is cut off
  * from the majority fails its next poll.
  */
-import type { Clock } from '../../driver/time/clock.js';
-import { type Deadline, deadlineIn, onAbort, pause } from '../deadline.js';
-import type { NextResult } from './subscription.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { type Deadline, deadlineIn, onAbort, pause } from '../deadline.ts';
+import type { NextResult } from './subscription.ts';
 
 /** The answer to one poll. `result` is empty if nothing has changed, and `digest` is absent after a plain query. */
 export interface Polled {

@@ -8,8 +8,8 @@
  * Guarantee: a tick of every task starts after each `wake`, even if that task is in the middle of a tick. Ticks start at
  * multiples of their interval, so they share the process's wake-ups, and their rate does not grow with the load.
  */
-import type { Clock } from '../../driver/time/clock.js';
-import { onAbort } from '../deadline.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { onAbort } from '../deadline.ts';
 
 /** Work that a member does in the background. */
 export interface Task {

@@ -2,13 +2,13 @@
  * The state check in `close()`. It needs reports from a majority of the voters, so it ends early if too many of them are
  * down or closing too. Otherwise, the last members of a cluster that shuts down would wait for the whole timeout.
  */
-import type { Peer } from '../../protocol/output.js';
-import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.js';
-import { pause } from '../deadline.js';
-import { checkState } from '../divergence/requested-check.js';
-import { closingStep } from './closing-step.js';
-import type { Replica } from './replica.js';
-import { CLOSING_CHECK_MS } from './state-check.js';
+import type { Peer } from '../../protocol/output.ts';
+import { ask, QUERY_TIMEOUT_MS, type Sender } from '../cluster/peer-queries.ts';
+import { pause } from '../deadline.ts';
+import { checkState } from '../divergence/requested-check.ts';
+import { closingStep } from './closing-step.ts';
+import type { Replica } from './replica.ts';
+import { CLOSING_CHECK_MS } from './state-check.ts';
 
 const PING_INTERVAL_MS = 20;
 

@@ -1,6 +1,6 @@
 /** Bounds a step of `close()` in time, even if the member's clock stands still. */
-import { type Clock, isSystemClock, systemClock } from '../../driver/time/clock.js';
-import { type Deadline, deadlineIn } from '../deadline.js';
+import { type Clock, isSystemClock, systemClock } from '../../driver/time/clock.ts';
+import { type Deadline, deadlineIn } from '../deadline.ts';
 
 const FROZEN_CLOCK_MS = 250;
 

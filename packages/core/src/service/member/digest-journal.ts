@@ -8,9 +8,9 @@
  * would record what wrong code makes of it, and then refuse the correct code.
  */
 import type { SideFile } from '@dsys/wal';
-import type { Clock } from '../../driver/time/clock.js';
-import type { TimedEntry } from '../../replicated/service-machine.js';
-import { DigestRecords, offsetOf, RECORD_BYTES, RING_RECORDS, sealOf } from './digest-records.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { TimedEntry } from '../../replicated/service-machine.ts';
+import { DigestRecords, offsetOf, RECORD_BYTES, RING_RECORDS, sealOf } from './digest-records.ts';
 
 /** The other members can commit calls while this one's disk hangs, so their results must not wait for long. */
 export const MAX_WAIT_MS = 500;

@@ -5,8 +5,8 @@
  * the digest, and a *seal*, which is a hash of the digest, its version, the entry, and the disk's ID. A record with a wrong
  * seal is no evidence, so the file may be missing, stale, torn or from another disk.
  */
-import { DIGEST_VERSION, withBytes, withValue } from '../../replicated/digest.js';
-import type { TimedEntry } from '../../replicated/service-machine.js';
+import { DIGEST_VERSION, withBytes, withValue } from '../../replicated/digest.ts';
+import type { TimedEntry } from '../../replicated/service-machine.ts';
 
 export const DIGESTS_FILE = 'digests';
 export const RING_RECORDS: number = 2 ** 20;

@@ -14,9 +14,9 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import { onAbort } from '../deadline.js';
-import type { ServiceNode } from '../protocol.js';
-import type { BackgroundTasks } from './background-tasks.js';
+import { onAbort } from '../deadline.ts';
+import type { ServiceNode } from '../protocol.ts';
+import type { BackgroundTasks } from './background-tasks.ts';
 
 type Message =
   /** It always has version 1. `maxVersion` is the highest version in which the leader may respond. */

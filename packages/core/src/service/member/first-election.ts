@@ -1,8 +1,8 @@
 /** Gives the node start-up hints, so that a cluster whose members start together need not wait for an election timeout. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import { pause } from '../deadline.js';
-import type { ServiceNode } from '../protocol.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { pause } from '../deadline.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 /** The hint is repeated, because the transport drops frames until it has connected. */
 const HINT_INTERVAL_MS = 20;

@@ -12,17 +12,17 @@
  * `docs/decisions/0084-format-levels.md` has the reasons.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import { MIN_FORMAT_LEVEL } from '../../replicated/format-level.js';
-import { memberIn } from '../../replicated/registry.js';
-import type { LevelReply } from '../../replicated/wire-format.js';
-import { FULL_VALUES_LEVEL } from '../../values/value-format.js';
-import { type Answer, askAll, mergePeers, type Sender } from '../cluster/peer-queries.js';
-import type { WaitLog } from '../cluster/wait-log.js';
-import { deadlineIn, pause, withSignal } from '../deadline.js';
-import type { Settings } from '../options.js';
-import { configuredMembers, type ServiceNode } from '../protocol.js';
-import type { LogAccess } from './log-access.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { MIN_FORMAT_LEVEL } from '../../replicated/format-level.ts';
+import { memberIn } from '../../replicated/registry.ts';
+import type { LevelReply } from '../../replicated/wire-format.ts';
+import { FULL_VALUES_LEVEL } from '../../values/value-format.ts';
+import { type Answer, askAll, mergePeers, type Sender } from '../cluster/peer-queries.ts';
+import type { WaitLog } from '../cluster/wait-log.ts';
+import { deadlineIn, pause, withSignal } from '../deadline.ts';
+import type { Settings } from '../options.ts';
+import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { LogAccess } from './log-access.ts';
 
 /** The parts of a member that raising the level uses. */
 export interface FloorContext extends Pick<LogAccess, 'registry' | 'trySystem'> {

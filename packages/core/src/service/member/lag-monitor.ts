@@ -11,9 +11,9 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
-import { STALL_TICK_MS } from './stall-detector.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { ServiceNode, ServiceNodeStatus } from '../protocol.ts';
+import { STALL_TICK_MS } from './stall-detector.ts';
 
 /** `lagMs` is 0 when the follower has caught up. */
 type Report = { readonly type: 'lag'; readonly lagMs: number };

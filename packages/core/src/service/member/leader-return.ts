@@ -17,12 +17,12 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import { memberIn, type Registry } from '../../replicated/registry.js';
-import { MAX_MEMBERS } from '../../replicated/wire-format.js';
-import type { Settings } from '../options.js';
-import type { ServiceNode } from '../protocol.js';
-import type { Task } from './background-tasks.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { memberIn, type Registry } from '../../replicated/registry.ts';
+import { MAX_MEMBERS } from '../../replicated/wire-format.ts';
+import type { Settings } from '../options.ts';
+import type { ServiceNode } from '../protocol.ts';
+import type { Task } from './background-tasks.ts';
 
 interface Offer {
   readonly type: 'offer';

@@ -1,5 +1,5 @@
-import type { Registry, SystemCommand } from '../../replicated/registry.js';
-import type { Deadline } from '../deadline.js';
+import type { Registry, SystemCommand } from '../../replicated/registry.ts';
+import type { Deadline } from '../deadline.ts';
 
 /** The ways in which a member's tasks read and change the registry. Each task picks the ones that it uses. */
 export interface LogAccess {

@@ -3,10 +3,10 @@
  * describes a check that its sender had already applied.
  */
 import type { NodeId } from '@dsys/transport';
-import type { LogView } from '../../driver/storage/log-view.js';
-import { decodeSystemCommand, HEADER_BYTES, isEntry, PAYLOAD_KIND } from '../../replicated/log-format.js';
-import { type Checksum, checksumIn, isReport, type SystemCommand } from '../../replicated/registry.js';
-import { decodeCommand } from '../../sessions/commands.js';
+import type { LogView } from '../../driver/storage/log-view.ts';
+import { decodeSystemCommand, HEADER_BYTES, isEntry, PAYLOAD_KIND } from '../../replicated/log-format.ts';
+import { type Checksum, checksumIn, isReport, type SystemCommand } from '../../replicated/registry.ts';
+import { decodeCommand } from '../../sessions/commands.ts';
 
 export class LoggedChecksums {
   private readonly id: NodeId;

@@ -14,13 +14,13 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { Clock } from '../../driver/time/clock.js';
-import { memberIn } from '../../replicated/registry.js';
-import { MAX_MEMBERS, NAME } from '../../replicated/wire-format.js';
-import { type ConfiguredMember, configuredMembers, type ServiceNode } from '../protocol.js';
-import type { Task } from './background-tasks.js';
-import type { LogAccess } from './log-access.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import { memberIn } from '../../replicated/registry.ts';
+import { MAX_MEMBERS, NAME } from '../../replicated/wire-format.ts';
+import { type ConfiguredMember, configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { Task } from './background-tasks.ts';
+import type { LogAccess } from './log-access.ts';
 
 type Message = { readonly type: 'waiting'; readonly voters: readonly NodeId[] };
 

@@ -2,8 +2,8 @@
  * Keeps an application from calling `db.node.propose`. No member can apply an entry that bypasses the service, so one such
  * call would stop all of them, also after a restart.
  */
-import { NotApplied } from '../../replicated/errors.js';
-import type { ServiceNode } from '../protocol.js';
+import { NotApplied } from '../../replicated/errors.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 /** The options with which the service proposes its own entries. Only their identity matters. */
 export const FROM_SERVICE: object = {};

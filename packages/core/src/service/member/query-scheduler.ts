@@ -4,14 +4,14 @@
  *
  * Concurrent reads wait in batches. A batch is complete before it requests its barrier, so every read is linearizable.
  */
-import { bindContext } from '../../driver/requests/async-context.js';
-import type { Clock } from '../../driver/time/clock.js';
-import { MAX_BATCH_BYTES } from '../../replicated/batch-format.js';
-import { type Admission, CALL_BYTES, refuse } from '../client/admission.js';
-import { mayJoin, ownCopy } from '../client/batcher.js';
-import { CallQueue } from '../client/call-queue.js';
-import type { Deadline } from '../deadline.js';
-import type { LogAccess } from './log-access.js';
+import { bindContext } from '../../driver/requests/async-context.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import { MAX_BATCH_BYTES } from '../../replicated/batch-format.ts';
+import { type Admission, CALL_BYTES, refuse } from '../client/admission.ts';
+import { mayJoin, ownCopy } from '../client/batcher.ts';
+import { CallQueue } from '../client/call-queue.ts';
+import type { Deadline } from '../deadline.ts';
+import type { LogAccess } from './log-access.ts';
 
 const SLICE_MS = 10;
 const MAX_READS_IN_FLIGHT = 4_096;

@@ -3,12 +3,12 @@
  * While the data directory `DIR` is missing, the member looks for a folder `DIR.rescue`, and writes one backup into it.
  * Like the log, the file is readable only by the member's user.
  */
-import { nodeModule } from '../../clients/runtime.js';
-import type { Clock } from '../../driver/time/clock.js';
-import { messageOf } from '../../replicated/errors.js';
-import { pause } from '../deadline.js';
-import type { Settings } from '../options.js';
-import type { ServiceNode } from '../protocol.js';
+import { nodeModule } from '../../clients/runtime.ts';
+import type { Clock } from '../../driver/time/clock.ts';
+import { messageOf } from '../../replicated/errors.ts';
+import { pause } from '../deadline.ts';
+import type { Settings } from '../options.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 interface Files {
   stat(path: string): Promise<{ isDirectory(): boolean }>;

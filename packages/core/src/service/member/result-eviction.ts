@@ -7,11 +7,11 @@
  * Guarantee: no command runs twice. The keep-alive raises the session's `firstUnanswered` above the dropped results, and the
  * table never applies a command below that number. The caller reports such a retry as `OutcomeUnknown`.
  */
-import type { Clock } from '../../driver/time/clock.js';
-import { encodeCommand } from '../../sessions/commands.js';
-import type { CachedResults } from '../../sessions/table.js';
-import { deadlineIn } from '../deadline.js';
-import type { Forwarder } from './forwarder.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { encodeCommand } from '../../sessions/commands.ts';
+import type { CachedResults } from '../../sessions/table.ts';
+import { deadlineIn } from '../deadline.ts';
+import type { Forwarder } from './forwarder.ts';
 
 export const EVICTION_TICK_MS = 1_000;
 /** Twice the default timeout, so the caller has usually stopped retrying. A new leader counts from the start. */

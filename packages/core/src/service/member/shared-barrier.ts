@@ -5,7 +5,7 @@
  * The next barrier starts when the previous one ends, which batches reads on a local network. Between distant members
  * that would add up to a round trip, so it also starts once the previous one has run for a few milliseconds.
  */
-import type { Clock } from '../../driver/time/clock.js';
+import type { Clock } from '../../driver/time/clock.ts';
 
 /** Longer than the nodes' `READ_OVERLAP_MS`, so that a barrier rarely waits again in the node. */
 const OVERLAP_MS = 6;

@@ -9,9 +9,9 @@
  * no entry waits until it does. An urgent entry never waits, and takes the earlier ones with it. Pacing ends with the
  * snapshot.
  */
-import type { Clock } from '../../driver/time/clock.js';
-import { ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.js';
-import type { ServiceNode } from '../protocol.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.ts';
+import type { ServiceNode } from '../protocol.ts';
 
 /** It is well below the time after which a follower forwards an entry again. */
 const MAX_WAIT_MS = 250;

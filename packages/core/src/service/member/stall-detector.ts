@@ -8,9 +8,9 @@
  * Time is counted in ticks, so that a pause of the process or a blocked event loop is not mistaken for a stall.
  */
 import type { NodeId } from '@dsys/transport';
-import type { HealthIssue } from '../../driver/telemetry/health.js';
-import type { StateMachine } from '../../protocol/state-machine.js';
-import type { ServiceNode, ServiceNodeStatus } from '../protocol.js';
+import type { HealthIssue } from '../../driver/telemetry/health.ts';
+import type { StateMachine } from '../../protocol/state-machine.ts';
+import type { ServiceNode, ServiceNodeStatus } from '../protocol.ts';
 
 export const STALL_TICK_MS = 250;
 /** A member that is behind is stalled after this time without progress. */

@@ -10,10 +10,10 @@
 import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Quarantine } from '../divergence/quarantine.js';
-import type { Settings } from '../options.js';
-import type { ServiceNode } from '../protocol.js';
-import { STALL_TICK_MS, type StallDetector } from './stall-detector.js';
+import type { Quarantine } from '../divergence/quarantine.ts';
+import type { Settings } from '../options.ts';
+import type { ServiceNode } from '../protocol.ts';
+import { STALL_TICK_MS, type StallDetector } from './stall-detector.ts';
 
 type Message = { readonly type: 'stalled' } | { readonly type: 'available'; readonly appliedIndex: number };
 

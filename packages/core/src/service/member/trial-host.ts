@@ -1,7 +1,7 @@
 /** Connects the trials of `replicated/trial-runs.ts` to a member. */
-import { bindContext } from '../../driver/requests/async-context.js';
-import { TrialRuns } from '../../replicated/trial-runs.js';
-import type { Replica } from './replica.js';
+import { bindContext } from '../../driver/requests/async-context.ts';
+import { TrialRuns } from '../../replicated/trial-runs.ts';
+import type { Replica } from './replica.ts';
 
 /** Returns null for a custom state machine. Call it in the async context in which the member applies its log. */
 export function trialRunsOf(replica: Replica, fail: (error: Error) => void): TrialRuns | null {

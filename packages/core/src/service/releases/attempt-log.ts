@@ -1,10 +1,10 @@
 /** The access to a member's log that migration attempts need. */
-import type { Clock } from '../../driver/time/clock.js';
-import { encodeSystemCommand } from '../../replicated/log-format.js';
-import type { Registry, SystemCommand } from '../../replicated/registry.js';
-import type { ServiceMachine } from '../../replicated/service-machine.js';
-import { deadlineIn } from '../deadline.js';
-import type { Forwarder } from '../member/forwarder.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import { encodeSystemCommand } from '../../replicated/log-format.ts';
+import type { Registry, SystemCommand } from '../../replicated/registry.ts';
+import type { ServiceMachine } from '../../replicated/service-machine.ts';
+import { deadlineIn } from '../deadline.ts';
+import type { Forwarder } from '../member/forwarder.ts';
 
 /** The key under which a service offers its {@link AttemptLog} to the shards. */
 export const ATTEMPT_LOG: unique symbol = Symbol.for('@dsys/core attemptLog');

@@ -1,6 +1,6 @@
 /** The remedy for an edit during development, where the stored data is not worth a version or a migration. */
 import { isError } from '@dsys/codec';
-import { NO_ROLLBACK } from '../../replicated/releases/versions.js';
+import { NO_ROLLBACK } from '../../replicated/releases/versions.ts';
 
 /** The codes with which a member refuses code that does not fit its data. */
 const EDIT_CODES: readonly unknown[] = ['unsupported-version', 'replay-mismatch', 'field-missing', 'initial-changed'];

@@ -1,15 +1,15 @@
 /** A member's part in a migration attempt: it reports its dry run, and as the leader it enforces the deadline. */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.js';
-import type { CommandRunner } from '../../replicated/command-runner.js';
-import { messageOf } from '../../replicated/errors.js';
-import type { Registry } from '../../replicated/registry.js';
-import type { DryRunReport } from '../../replicated/releases/attempt-format.js';
-import { missingReports } from '../../replicated/releases/attempts.js';
-import { MAX_ERROR_LENGTH } from '../../replicated/releases/format.js';
-import type { Settings } from '../options.js';
-import type { AttemptLog } from './attempt-log.js';
-import { heapGuardFor } from './heap-guard.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { CommandRunner } from '../../replicated/command-runner.ts';
+import { messageOf } from '../../replicated/errors.ts';
+import type { Registry } from '../../replicated/registry.ts';
+import type { DryRunReport } from '../../replicated/releases/attempt-format.ts';
+import { missingReports } from '../../replicated/releases/attempts.ts';
+import { MAX_ERROR_LENGTH } from '../../replicated/releases/format.ts';
+import type { Settings } from '../options.ts';
+import type { AttemptLog } from './attempt-log.ts';
+import { heapGuardFor } from './heap-guard.ts';
 
 /** The parts of a member that its dry runs use. */
 export interface DryRunContext {

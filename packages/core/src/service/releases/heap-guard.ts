@@ -1,7 +1,7 @@
 /** Fails a dry run for which the heap has no room. Otherwise the member would die at every start with that release. */
-import { hasHeapRoom, heapLimitBytes, usedHeapBytes } from '../../driver/configuration/heap.js';
-import { type Clock, isSystemClock } from '../../driver/time/clock.js';
-import type { HeapGuard } from '../../replicated/releases/migration-steps.js';
+import { hasHeapRoom, heapLimitBytes, usedHeapBytes } from '../../driver/configuration/heap.ts';
+import { type Clock, isSystemClock } from '../../driver/time/clock.ts';
+import type { HeapGuard } from '../../replicated/releases/migration-steps.ts';
 
 export const NO_ROOM = 'heap has no room for the migration';
 

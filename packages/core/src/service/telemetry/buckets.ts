@@ -1,5 +1,5 @@
-import type { Attributes } from '../../driver/telemetry/metrics.js';
-import type { Sample } from './prometheus-text.js';
+import type { Attributes } from '../../driver/telemetry/metrics.ts';
+import type { Sample } from './prometheus-text.ts';
 
 /** The distribution of one series of a histogram. */
 export class Buckets {

@@ -1,5 +1,5 @@
-import type { Clock } from '../../driver/time/clock.js';
-import type { Labelled, MetricSet } from './metric-set.js';
+import type { Clock } from '../../driver/time/clock.ts';
+import type { Labelled, MetricSet } from './metric-set.ts';
 
 /** The latency and the errors of calls, by name. */
 export class CallMetrics {

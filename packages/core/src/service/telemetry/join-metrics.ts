@@ -1,5 +1,5 @@
 import { wrongType } from '@dsys/codec';
-import { labelText } from './prometheus-text.js';
+import { labelText } from './prometheus-text.ts';
 
 /**
  * Returns the metrics of several members or clients as one page in Prometheus's text format. Concatenating their

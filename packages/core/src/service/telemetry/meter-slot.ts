@@ -10,7 +10,7 @@
  * A released slot does not refer to its owner. The next owner with the same attributes continues its series.
  */
 
-import { callSafely } from '../../driver/telemetry/hooks.js';
+import { callSafely } from '../../driver/telemetry/hooks.ts';
 import type {
   Attributes,
   Histogram,
@@ -18,7 +18,7 @@ import type {
   Meter,
   Observable,
   ObservableResult,
-} from '../../driver/telemetry/metrics.js';
+} from '../../driver/telemetry/metrics.ts';
 
 export type Callback = (result: ObservableResult) => void;
 

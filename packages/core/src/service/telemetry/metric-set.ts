@@ -3,7 +3,7 @@
  * OpenTelemetry meter. The set is itself a `Meter`, so that a node's instruments take both routes too.
  */
 import { wrongType } from '@dsys/codec';
-import { callSafely } from '../../driver/telemetry/hooks.js';
+import { callSafely } from '../../driver/telemetry/hooks.ts';
 import {
   type Attributes,
   type Histogram,
@@ -11,10 +11,10 @@ import {
   type Meter,
   type Observable,
   SHORT_SECONDS,
-} from '../../driver/telemetry/metrics.js';
-import { Buckets } from './buckets.js';
-import { type Callback, MeterSlot } from './meter-slot.js';
-import { labelText, type MetricFamily, prometheusText, type Sample } from './prometheus-text.js';
+} from '../../driver/telemetry/metrics.ts';
+import { Buckets } from './buckets.ts';
+import { type Callback, MeterSlot } from './meter-slot.ts';
+import { labelText, type MetricFamily, prometheusText, type Sample } from './prometheus-text.ts';
 
 /** Describes a metric. `name` and `unit` follow OpenTelemetry, as in `dsys.kv.size` and `By`. */
 export interface MetricDefinition {

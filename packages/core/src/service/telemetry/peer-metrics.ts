@@ -1,5 +1,5 @@
 import type { Transport, WatchedTransport } from '@dsys/transport';
-import type { MetricSet } from './metric-set.js';
+import type { MetricSet } from './metric-set.ts';
 
 export const isWatched = (transport: Transport): transport is WatchedTransport =>
   'counters' in transport && 'on' in transport;

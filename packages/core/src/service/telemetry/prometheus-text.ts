@@ -4,7 +4,7 @@
  * Names are translated as the OpenTelemetry Collector translates them, so that one set of alert rules fits both routes:
  * https://pkg.go.dev/github.com/open-telemetry/opentelemetry-collector-contrib/pkg/translator/prometheus.
  */
-import type { Attributes, InstrumentOptions } from '../../driver/telemetry/metrics.js';
+import type { Attributes, InstrumentOptions } from '../../driver/telemetry/metrics.ts';
 
 /** One line of a metric. */
 export interface Sample {

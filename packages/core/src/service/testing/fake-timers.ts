@@ -1,8 +1,8 @@
 /** Explains why a test cluster does not start under fake timers. It only warns, because the test may advance them later. */
 
-import { logOf } from '../../driver/telemetry/logger.js';
-import { type Clock, isSystemClock } from '../../driver/time/clock.js';
-import { onAbort } from '../deadline.js';
+import { logOf } from '../../driver/telemetry/logger.ts';
+import { type Clock, isSystemClock } from '../../driver/time/clock.ts';
+import { onAbort } from '../deadline.ts';
 
 const WARN_AFTER_MS = 1_000;
 /** See https://vitest.dev/config/faketimers. */

@@ -1,7 +1,7 @@
 /** Lets a test observe, delay and drop the frames of an in-memory cluster. */
 import { wrongType } from '@dsys/codec';
 import type { Transport } from '@dsys/transport';
-import type { TestClusterOptions } from './test-cluster.js';
+import type { TestClusterOptions } from './test-cluster.ts';
 
 /** Changes a new transport, so that the frames that it receives pass through `intercept` if there is one. */
 export function intercepted<T extends Transport>(transport: T, intercept: TestClusterOptions['intercept']): T {

@@ -6,8 +6,8 @@
  * full control.
  */
 
-import { type Clock, systemClock } from '../../driver/time/clock.js';
-import { ManualClock } from '../../driver/time/manual-clock.js';
+import { type Clock, systemClock } from '../../driver/time/clock.ts';
+import { ManualClock } from '../../driver/time/manual-clock.ts';
 
 const STEP_MS = 5;
 /** A start that takes longer is waiting for the test, for example to restart a majority. */

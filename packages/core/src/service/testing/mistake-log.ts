@@ -1,10 +1,10 @@
-import type { Log } from '../../driver/telemetry/hooks.js';
-import { logOf } from '../../driver/telemetry/logger.js';
-import { FIELD_MISSING } from '../../replicated/releases/new-fields.js';
-import { RETURNED_STATE } from '../../replicated/returned-state.js';
-import { ALARM_BACKLOG, ALARM_FAILING } from '../alarm/alarm.js';
-import { LARGE_INSTANCE, LARGE_SCAN } from '../diagnostics/large-scans.js';
-import { PROGRAMMING_ERROR } from '../diagnostics/programming-errors.js';
+import type { Log } from '../../driver/telemetry/hooks.ts';
+import { logOf } from '../../driver/telemetry/logger.ts';
+import { FIELD_MISSING } from '../../replicated/releases/new-fields.ts';
+import { RETURNED_STATE } from '../../replicated/returned-state.ts';
+import { ALARM_BACKLOG, ALARM_FAILING } from '../alarm/alarm.ts';
+import { LARGE_INSTANCE, LARGE_SCAN } from '../diagnostics/large-scans.ts';
+import { PROGRAMMING_ERROR } from '../diagnostics/programming-errors.ts';
 
 const MISTAKES: readonly unknown[] = [
   RETURNED_STATE,

@@ -1,5 +1,5 @@
 /** Lists the fields of *records*: the plain objects in a Map, a Set, an array, or an object that is used as a dictionary. */
-import { classOf, isPlain } from '../../replicated/releases/state-paths.js';
+import { classOf, isPlain } from '../../replicated/releases/state-paths.ts';
 
 /** Other keys count as data, because generated IDs and times differ between two clusters. */
 const FIELD_NAME = /^[\p{L}_$]+\d?$/u;

@@ -4,12 +4,12 @@
  * it is only a warning.
  */
 
-import { logOf } from '../../driver/telemetry/logger.js';
-import type { Handlers } from '../../replicated/definition.js';
-import { expressionOf } from '../../replicated/releases/path-patterns.js';
-import { pathsOf } from '../../replicated/releases/state-paths.js';
-import { firstDifference } from '../../values/difference.js';
-import { missingRecordFields } from './record-fields.js';
+import { logOf } from '../../driver/telemetry/logger.ts';
+import type { Handlers } from '../../replicated/definition.ts';
+import { expressionOf } from '../../replicated/releases/path-patterns.ts';
+import { pathsOf } from '../../replicated/releases/state-paths.ts';
+import { firstDifference } from '../../values/difference.ts';
+import { missingRecordFields } from './record-fields.ts';
 
 export interface RehearsedUpgrade {
   readonly from: Handlers;

@@ -1,12 +1,12 @@
 /** Runs a new sharded definition on the stored data of one shard. */
-import { type Handlers, handlersOf } from '../../replicated/definition.js';
-import { shardedHandlersOf, shardService } from '../../replicated/shards/definition.js';
-import { initialIgnored, isInitialEdited } from '../../replicated/shards/initial-value.js';
-import type { ShardState } from '../../replicated/shards/state.js';
-import type { DefinedSharded } from '../../replicated/shards/types.js';
-import { SHARD_FORMAT } from '../../values/value-format.js';
-import { decodeValue } from '../../values/values.js';
-import { type Replay, replayStored, type StoredData } from './replay.js';
+import { type Handlers, handlersOf } from '../../replicated/definition.ts';
+import { shardedHandlersOf, shardService } from '../../replicated/shards/definition.ts';
+import { initialIgnored, isInitialEdited } from '../../replicated/shards/initial-value.ts';
+import type { ShardState } from '../../replicated/shards/state.ts';
+import type { DefinedSharded } from '../../replicated/shards/types.ts';
+import { SHARD_FORMAT } from '../../values/value-format.ts';
+import { decodeValue } from '../../values/values.ts';
+import { type Replay, replayStored, type StoredData } from './replay.ts';
 
 /** The stored state has the real number and count of the shard. */
 const asShard = (handlers: Handlers): Handlers => handlersOf(shardService(handlers, 0, 1));

@@ -1,7 +1,7 @@
 /** Finds values in a state that can be serialized, but are usually a mistake. It is too slow for production. */
 import { builtInClassOf } from '@dsys/codec';
-import { isObject } from '../../values/cbor/format.js';
-import { partsOf, shortened } from '../../values/difference.js';
+import { isObject } from '../../values/cbor/format.ts';
+import { partsOf, shortened } from '../../values/difference.ts';
 
 const NOT_A_NUMBER =
   'is NaN. Check the arguments. If a release has added this field, give it to the existing records in a migration.';

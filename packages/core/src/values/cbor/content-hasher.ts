@@ -8,12 +8,12 @@
  * replaced by its digest, whether the object is shared or not. The digest is cached, so a repeated reference has a bounded
  * cost. An object from which a cycle is reachable has no finite copy. It is encoded once, and then by number.
  */
-import { sha256Hex } from '../../snapshots/digest.js';
-import { Encoder } from './encoder.js';
-import { BYTES_PER_STEP, isObject, MAJOR } from './format.js';
-import { ObjectMap } from './object-map.js';
-import type { Source } from './walker.js';
-import { CborWriter } from './writer.js';
+import { sha256Hex } from '../../snapshots/digest.ts';
+import { Encoder } from './encoder.ts';
+import { BYTES_PER_STEP, isObject, MAJOR } from './format.ts';
+import { ObjectMap } from './object-map.ts';
+import type { Source } from './walker.ts';
+import { CborWriter } from './writer.ts';
 
 /**
  * An object is large if its encoded bytes, plus `VALUE_WEIGHT` for each value in them, exceed this limit. At about that

@@ -6,10 +6,10 @@
  */
 import { joinBytes } from '@dsys/codec';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { isTemporalClass, temporalFrom } from '../temporal.js';
-import { BASIC_FORMAT, type ValueFormat } from '../value-format.js';
-import { MAJOR, TAG, TYPE_PREFIX } from './format.js';
-import { CborReader, EndOfInput, malformed } from './reader.js';
+import { isTemporalClass, temporalFrom } from '../temporal.ts';
+import { BASIC_FORMAT, type ValueFormat } from '../value-format.ts';
+import { MAJOR, TAG, TYPE_PREFIX } from './format.ts';
+import { CborReader, EndOfInput, malformed } from './reader.ts';
 
 /** A container that is being filled. An object or `Map` has two children per entry. */
 interface Frame {

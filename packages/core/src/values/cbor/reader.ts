@@ -1,5 +1,5 @@
 /** Reads CBOR tokens. It checks every length against the input before it allocates. */
-import { MAJOR, SIMPLE } from './format.js';
+import { MAJOR, SIMPLE } from './format.ts';
 
 export const malformed = (reason: string): Error => new Error(`The serialized value is malformed: ${reason}.`);
 

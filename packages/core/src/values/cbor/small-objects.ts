@@ -6,8 +6,8 @@
  *
  * The rule is part of format levels 3 to 5: changing it changes checksums.
  */
-import { isObject } from './format.js';
-import { type Source, Walker } from './walker.js';
+import { isObject } from './format.ts';
+import { type Source, Walker } from './walker.ts';
 
 /** Maximum number of values, characters and bytes. It bounds the repeated work, and excludes cycles. */
 const MAX_SIZE = 256;

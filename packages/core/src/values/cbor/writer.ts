@@ -1,5 +1,5 @@
 /** Writes CBOR items into a buffer that grows. Integers and lengths have their shortest form, and floats have 64 bits. */
-import { MAJOR, SIMPLE } from './format.js';
+import { MAJOR, SIMPLE } from './format.ts';
 
 const MAX_HEAD_BYTES = 9;
 /** The quiet NaN without a sign. The bits of a computed NaN depend on the processor, and on whether V8 optimized the code. */

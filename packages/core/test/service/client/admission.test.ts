@@ -1,13 +1,13 @@
 /** The window and the budget of a queue of calls, time slices of reads, and the bound on cached results. */
 import { expect, test } from 'vitest';
-import { heapLimitBytes } from '../../../src/driver/configuration/heap.js';
-import { systemClock } from '../../../src/driver/time/clock.js';
-import { Admission } from '../../../src/service/client/admission.js';
-import { CallQueue, type CallWindow } from '../../../src/service/client/call-queue.js';
-import { QueryScheduler } from '../../../src/service/member/query-scheduler.js';
-import { ResultEviction } from '../../../src/service/member/result-eviction.js';
-import { decodeCommand } from '../../../src/sessions/commands.js';
-import { manualTime, observed } from '../fakes.js';
+import { heapLimitBytes } from '../../../src/driver/configuration/heap.ts';
+import { systemClock } from '../../../src/driver/time/clock.ts';
+import { Admission } from '../../../src/service/client/admission.ts';
+import { CallQueue, type CallWindow } from '../../../src/service/client/call-queue.ts';
+import { QueryScheduler } from '../../../src/service/member/query-scheduler.ts';
+import { ResultEviction } from '../../../src/service/member/result-eviction.ts';
+import { decodeCommand } from '../../../src/sessions/commands.ts';
+import { manualTime, observed } from '../fakes.ts';
 
 /** Calls are numbered from 0, and have 100 bytes. `finish` completes the oldest one in flight after some time. */
 function queueOf(window: CallWindow = { maxCalls: 1 }) {

@@ -1,10 +1,10 @@
 /** The sessions and the window of a caller. */
 import { expect, test } from 'vitest';
-import { Admission } from '../../../src/service/client/admission.js';
-import { Caller, type Submitted } from '../../../src/service/client/caller.js';
-import { decodeCommand } from '../../../src/sessions/commands.js';
-import { encodeResult, type SessionResult } from '../../../src/sessions/results.js';
-import { manualTime, observed } from '../fakes.js';
+import { Admission } from '../../../src/service/client/admission.ts';
+import { Caller, type Submitted } from '../../../src/service/client/caller.ts';
+import { decodeCommand } from '../../../src/sessions/commands.ts';
+import { encodeResult, type SessionResult } from '../../../src/sessions/results.ts';
+import { manualTime, observed } from '../fakes.ts';
 
 const APPLIED = { outcome: 'applied', result: Uint8Array.of(1) } as const;
 const EXPIRED = { outcome: 'session-expired' } as const;

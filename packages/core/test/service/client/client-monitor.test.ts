@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { ClientMonitor } from '../../../src/service/client/client-monitor.js';
+import { ClientMonitor } from '../../../src/service/client/client-monitor.ts';
 
 test('an outage is logged once, and health() probes until it ends', async () => {
   const log = vi.fn();

@@ -1,17 +1,17 @@
 /** A client's choice of member and its retries, against scripted members. */
 import { describe, expect, test } from 'vitest';
-import type { Log } from '../../../src/driver/telemetry/hooks.js';
-import { prefixed, RESULT_KIND } from '../../../src/replicated/log-format.js';
-import { refusal, type ServiceReply } from '../../../src/replicated/wire-format.js';
-import { startClient } from '../../../src/service/client/client.js';
-import { ClientRoutes } from '../../../src/service/client/client-routes.js';
-import { RequestFailed } from '../../../src/service/cluster/network.js';
-import type { Sender } from '../../../src/service/cluster/peer-queries.js';
-import { whenAborted } from '../../../src/service/deadline.js';
-import { decodeCommand } from '../../../src/sessions/commands.js';
-import { encodeResult } from '../../../src/sessions/results.js';
-import { encodeValue } from '../../../src/values/values.js';
-import { observed, peers, type Script, scriptedNetwork, UNKNOWN_VERSION, viewReply } from '../fakes.js';
+import type { Log } from '../../../src/driver/telemetry/hooks.ts';
+import { prefixed, RESULT_KIND } from '../../../src/replicated/log-format.ts';
+import { refusal, type ServiceReply } from '../../../src/replicated/wire-format.ts';
+import { startClient } from '../../../src/service/client/client.ts';
+import { ClientRoutes } from '../../../src/service/client/client-routes.ts';
+import { RequestFailed } from '../../../src/service/cluster/network.ts';
+import type { Sender } from '../../../src/service/cluster/peer-queries.ts';
+import { whenAborted } from '../../../src/service/deadline.ts';
+import { decodeCommand } from '../../../src/sessions/commands.ts';
+import { encodeResult } from '../../../src/sessions/results.ts';
+import { encodeValue } from '../../../src/values/values.ts';
+import { observed, peers, type Script, scriptedNetwork, UNKNOWN_VERSION, viewReply } from '../fakes.ts';
 
 const result = (bytes: Uint8Array, isOnlyAttempt = true): ServiceReply => ({
   type: 'result',

@@ -1,13 +1,13 @@
 /** A client's first large request, against five scripted members. The client starts at n1. */
 import { expect, onTestFinished, test } from 'vitest';
-import { prefixed, RESULT_KIND } from '../../../src/replicated/log-format.js';
-import { decodeRequest, refusal } from '../../../src/replicated/wire-format.js';
-import { startClient } from '../../../src/service/client/client.js';
-import { MemberProbes } from '../../../src/service/client/member-probes.js';
-import type { Requester } from '../../../src/service/cluster/network.js';
-import { pause } from '../../../src/service/deadline.js';
-import { encodeValue } from '../../../src/values/values.js';
-import { observed, peers, scriptedNetwork, viewReply } from '../fakes.js';
+import { prefixed, RESULT_KIND } from '../../../src/replicated/log-format.ts';
+import { decodeRequest, refusal } from '../../../src/replicated/wire-format.ts';
+import { startClient } from '../../../src/service/client/client.ts';
+import { MemberProbes } from '../../../src/service/client/member-probes.ts';
+import type { Requester } from '../../../src/service/cluster/network.ts';
+import { pause } from '../../../src/service/deadline.ts';
+import { encodeValue } from '../../../src/values/values.ts';
+import { observed, peers, scriptedNetwork, viewReply } from '../fakes.ts';
 
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const NEVER_MS = 1e6;

@@ -2,7 +2,7 @@
 import { joinBytes } from '@dsys/codec';
 import { openMemory, WalError } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
-import { refusal } from '../../../src/replicated/wire-format.js';
+import { refusal } from '../../../src/replicated/wire-format.ts';
 import {
   adoptedLevel,
   FOUNDERS_LEVEL_FILE,
@@ -10,11 +10,11 @@ import {
   NO_LEVEL,
   readFoundersLevel,
   writeFoundersLevel,
-} from '../../../src/service/cluster/founders-level.js';
-import { RequestFailed } from '../../../src/service/cluster/network.js';
-import type { Answer } from '../../../src/service/cluster/peer-queries.js';
-import { writeFile } from '../../../src/service/divergence/files.js';
-import { UNKNOWN_VERSION } from '../fakes.js';
+} from '../../../src/service/cluster/founders-level.ts';
+import { RequestFailed } from '../../../src/service/cluster/network.ts';
+import type { Answer } from '../../../src/service/cluster/peer-queries.ts';
+import { writeFile } from '../../../src/service/divergence/files.ts';
+import { UNKNOWN_VERSION } from '../fakes.ts';
 
 const FAILED = { type: 'failed', error: new RequestFailed('lost', 'no response') } as const;
 const reply = (diskId: string, changes: object = {}): Answer => ({

@@ -1,12 +1,12 @@
 /** How a disk establishes its identity, and defends it against another cluster of the same name. */
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
-import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.js';
-import { type DiskRecord, readRecord, withoutRecords, writeRecord } from '../../../src/service/cluster/disk-record.js';
-import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../src/service/cluster/founders-level.js';
-import { checkNotSplit, splitDetectorOf } from '../../../src/service/cluster/split-cluster.js';
-import { Startup } from '../../../src/service/cluster/startup.js';
-import { WaitLog } from '../../../src/service/cluster/wait-log.js';
+import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.ts';
+import { type DiskRecord, readRecord, withoutRecords, writeRecord } from '../../../src/service/cluster/disk-record.ts';
+import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../src/service/cluster/founders-level.ts';
+import { checkNotSplit, splitDetectorOf } from '../../../src/service/cluster/split-cluster.ts';
+import { Startup } from '../../../src/service/cluster/startup.ts';
+import { WaitLog } from '../../../src/service/cluster/wait-log.ts';
 import {
   manualTime,
   observed,
@@ -16,7 +16,7 @@ import {
   scriptedNetwork,
   UNKNOWN_VERSION,
   viewReply,
-} from '../fakes.js';
+} from '../fakes.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 const initial = (...ids: string[]) => peers(...ids).map((peer) => ({ ...peer, diskId: peer.id }));

@@ -1,11 +1,11 @@
 /** Shutdown and cancellation. */
 import { getEventListeners } from 'node:events';
 import { expect, test, vi } from 'vitest';
-import { LifeCycle } from '../../../src/service/cluster/life-cycle.js';
-import { interrupted, onAbort, whenAborted } from '../../../src/service/deadline.js';
-import { Emitter } from '../../../src/service/emitter.js';
-import { adminViewOf } from '../../../src/service/member/admin-view.js';
-import { manualTime, observed } from '../fakes.js';
+import { LifeCycle } from '../../../src/service/cluster/life-cycle.ts';
+import { interrupted, onAbort, whenAborted } from '../../../src/service/deadline.ts';
+import { Emitter } from '../../../src/service/emitter.ts';
+import { adminViewOf } from '../../../src/service/member/admin-view.ts';
+import { manualTime, observed } from '../fakes.ts';
 
 function lifeCycleOf(signal?: AbortSignal) {
   const { clock, advance } = manualTime();

@@ -2,7 +2,7 @@
  * Explores every interleaving of the start-up rules for three nodes. A reply is read at any time during a round and may
  * be lost, so it can describe a disk that no longer exists when the round ends.
  */
-import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.js';
+import { nextStep, type StartupStatus } from '../../../src/replicated/startup-rules.ts';
 
 const IDS = ['a', 'b', 'c'];
 const MEMBERS = IDS.map((id) => ({ id, address: id }));

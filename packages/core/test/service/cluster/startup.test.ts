@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { nextStep } from '../../../src/replicated/startup-rules.js';
-import { exploreStartup } from './startup-model.js';
+import { nextStep } from '../../../src/replicated/startup-rules.ts';
+import { exploreStartup } from './startup-model.ts';
 
 test('three empty nodes agree on one list in every interleaving, and can all start', () => {
   expect(exploreStartup(0)).toMatchObject({ violation: null, allStarted: 1 });

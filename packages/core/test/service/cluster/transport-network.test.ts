@@ -1,8 +1,8 @@
 import { memoryNetwork, type Transport, type TransportWarning } from '@dsys/transport';
 import { expect, test } from 'vitest';
-import { decodeReply } from '../../../src/replicated/wire-format.js';
-import type { Credential } from '../../../src/service/cluster/network.js';
-import { transportNetwork } from '../../../src/service/cluster/transport-network.js';
+import { decodeReply } from '../../../src/replicated/wire-format.ts';
+import type { Credential } from '../../../src/service/cluster/network.ts';
+import { transportNetwork } from '../../../src/service/cluster/transport-network.ts';
 
 const FRAME_BYTES = 512 * 1_024;
 const N1 = { id: 'n1', address: 'n1' };

@@ -2,10 +2,10 @@
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { openMemory } from '@dsys/wal';
 import { describe, expect, test, vi } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import { Quarantine } from '../../../src/service/divergence/quarantine.js';
-import { ReplaceableMachine } from '../../../src/service/divergence/replaceable-machine.js';
-import { StateTransfer } from '../../../src/service/divergence/state-transfer.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import { Quarantine } from '../../../src/service/divergence/quarantine.ts';
+import { ReplaceableMachine } from '../../../src/service/divergence/replaceable-machine.ts';
+import { StateTransfer } from '../../../src/service/divergence/state-transfer.ts';
 
 async function* chunksOf(...bytes: number[]): AsyncGenerator<Uint8Array> {
   for (const byte of bytes) yield Uint8Array.of(byte);

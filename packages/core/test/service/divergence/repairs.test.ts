@@ -8,14 +8,14 @@ import {
   encodeRegistry,
   type Registry,
   type SystemCommand,
-} from '../../../src/replicated/registry.js';
-import type { ChosenRepair } from '../../../src/replicated/repairs.js';
-import { withGuardedSnapshots } from '../../../src/service/divergence/files.js';
-import { verdictOn } from '../../../src/service/divergence/majority.js';
-import { Marker } from '../../../src/service/divergence/marker.js';
-import { Quarantine } from '../../../src/service/divergence/quarantine.js';
-import { Repair } from '../../../src/service/divergence/repair.js';
-import { manualTime, peers, registryOf } from '../fakes.js';
+} from '../../../src/replicated/registry.ts';
+import type { ChosenRepair } from '../../../src/replicated/repairs.ts';
+import { withGuardedSnapshots } from '../../../src/service/divergence/files.ts';
+import { verdictOn } from '../../../src/service/divergence/majority.ts';
+import { Marker } from '../../../src/service/divergence/marker.ts';
+import { Quarantine } from '../../../src/service/divergence/quarantine.ts';
+import { Repair } from '../../../src/service/divergence/repair.ts';
+import { manualTime, peers, registryOf } from '../fakes.ts';
 
 const BASE: Registry = {
   ...registryOf({ n1: {}, n2: {}, n3: {}, n4: { diskId: '' } }),

@@ -1,8 +1,8 @@
 /** When a background task ticks. Its interval is 100 ms. */
 import { expect, test, vi } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import { pause } from '../../../src/service/deadline.js';
-import { BackgroundTasks, type Task } from '../../../src/service/member/background-tasks.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import { pause } from '../../../src/service/deadline.ts';
+import { BackgroundTasks, type Task } from '../../../src/service/member/background-tasks.ts';
 
 function start(task: Partial<Task> = {}, clock = new ManualClock()) {
   const [stopping, onError] = [new AbortController(), vi.fn()];

@@ -1,12 +1,12 @@
 /** When the member n1 checks its state or takes a snapshot, and how it judges the reported checksums. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import type { SystemCommand } from '../../../src/replicated/registry.js';
-import { LoggedChecksums } from '../../../src/service/member/logged-checksums.js';
-import { ReplayVerifier } from '../../../src/service/member/replay-verifier.js';
-import { snapshotBeforeClose, staggeredThresholds } from '../../../src/service/member/snapshots.js';
-import { StateCheck } from '../../../src/service/member/state-check.js';
-import { manualTime, peers, registryOf, scriptedNetwork } from '../fakes.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import type { SystemCommand } from '../../../src/replicated/registry.ts';
+import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts';
+import { ReplayVerifier } from '../../../src/service/member/replay-verifier.ts';
+import { snapshotBeforeClose, staggeredThresholds } from '../../../src/service/member/snapshots.ts';
+import { StateCheck } from '../../../src/service/member/state-check.ts';
+import { manualTime, peers, registryOf, scriptedNetwork } from '../fakes.ts';
 
 /** The latest check is at index 5. Each letter of `own` is a possible checksum of n1's state. */
 function replicaWith(own = 'a') {

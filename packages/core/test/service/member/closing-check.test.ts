@@ -1,7 +1,7 @@
 /** When a closing member stops waiting for its state check. */
 import { expect, test } from 'vitest';
-import { checkBeforeClose } from '../../../src/service/member/closing-check.js';
-import { observed, scriptedNetwork } from '../fakes.js';
+import { checkBeforeClose } from '../../../src/service/member/closing-check.ts';
+import { observed, scriptedNetwork } from '../fakes.ts';
 
 const PONG = { type: 'result', result: new Uint8Array(), isOnlyAttempt: true, ticket: new Uint8Array() };
 

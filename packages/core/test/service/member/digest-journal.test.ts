@@ -1,10 +1,10 @@
 import { MemoryDisk, openMemory, type SideFile } from '@dsys/wal';
 import { describe, expect, test } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import { DIGEST_VERSION } from '../../../src/replicated/digest.js';
-import type { TimedEntry } from '../../../src/replicated/service-machine.js';
-import { DigestJournal, MAX_WAIT_MS, PAUSE_MS } from '../../../src/service/member/digest-journal.js';
-import { DigestRecords, RING_RECORDS } from '../../../src/service/member/digest-records.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import { DIGEST_VERSION } from '../../../src/replicated/digest.ts';
+import type { TimedEntry } from '../../../src/replicated/service-machine.ts';
+import { DigestJournal, MAX_WAIT_MS, PAUSE_MS } from '../../../src/service/member/digest-journal.ts';
+import { DigestRecords, RING_RECORDS } from '../../../src/service/member/digest-records.ts';
 
 const entryAt = (index: number): TimedEntry => ({
   index,

@@ -1,9 +1,9 @@
 /** A member passes a leader-down hint to its node only with the leader's declaration that it serves no lease reads. */
 import { expect, test, vi } from 'vitest';
-import { campaignDelayMs } from '../../../src/algorithms/campaign-delay.js';
-import { BackgroundTasks } from '../../../src/service/member/background-tasks.js';
-import { runFailover } from '../../../src/service/member/failover.js';
-import { manualTime } from '../fakes.js';
+import { campaignDelayMs } from '../../../src/algorithms/campaign-delay.ts';
+import { BackgroundTasks } from '../../../src/service/member/background-tasks.ts';
+import { runFailover } from '../../../src/service/member/failover.ts';
+import { manualTime } from '../fakes.ts';
 
 // Frozen samples of version 1. Never change them.
 const QUERY = [1, 1, 1];

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { expediteFirstElection } from '../../../src/service/member/first-election.js';
-import { manualTime } from '../fakes.js';
+import { expediteFirstElection } from '../../../src/service/member/first-election.ts';
+import { manualTime } from '../fakes.ts';
 
 test.each([
   ['after the election timeout', () => undefined, 5],

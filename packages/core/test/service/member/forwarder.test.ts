@@ -1,8 +1,8 @@
 /** The forwarder decides whether a member's call is `NotApplied` or `OutcomeUnknown`. */
 import { describe, expect, test, vi } from 'vitest';
-import { encodeEntry, HEADER_BYTES } from '../../../src/replicated/log-format.js';
-import { Forwarder } from '../../../src/service/member/forwarder.js';
-import { manualTime, observed } from '../fakes.js';
+import { encodeEntry, HEADER_BYTES } from '../../../src/replicated/log-format.ts';
+import { Forwarder } from '../../../src/service/member/forwarder.ts';
+import { manualTime, observed } from '../fakes.ts';
 
 /** The follower n1 and the leader n2. Frames wait in `sent`, and every proposal ends with `outcome`. */
 function pair(outcome = 'applied') {

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import * as heap from '../../../src/driver/configuration/heap.js';
-import { systemClock } from '../../../src/driver/time/clock.js';
-import { HeapMonitor } from '../../../src/service/member/heap-monitor.js';
+import * as heap from '../../../src/driver/configuration/heap.ts';
+import { systemClock } from '../../../src/driver/time/clock.ts';
+import { HeapMonitor } from '../../../src/service/member/heap-monitor.ts';
 
 test('heap-low ends when the live heap falls below 25 % of the limit', () => {
   vi.spyOn(heap, 'heapLimitBytes').mockReturnValue(1_000);

@@ -1,7 +1,7 @@
 /** `tests/service/test/lag.test.ts` runs the monitor in clusters. */
 import { expect, test } from 'vitest';
-import { LagMonitor } from '../../../src/service/member/lag-monitor.js';
-import { STALL_TICK_MS } from '../../../src/service/member/stall-detector.js';
+import { LagMonitor } from '../../../src/service/member/lag-monitor.ts';
+import { STALL_TICK_MS } from '../../../src/service/member/stall-detector.ts';
 
 type Progress = (nowMs: number) => { matchIndex: number; silentMs?: number };
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LeaderReturn } from '../../../src/service/member/leader-return.js';
+import { LeaderReturn } from '../../../src/service/member/leader-return.ts';
 
 /** n3 leads, and all but n1 set `avoidLeadership`. n4 is a learner. Frames arrive at once, and transfers fail. */
 function cluster() {

@@ -1,15 +1,15 @@
 /** The decisions of the leader n1 about the member n2. */
 import { describe, expect, test } from 'vitest';
-import { applySystemCommand, type RegisteredMember, type SystemCommand } from '../../../src/replicated/registry.js';
+import { applySystemCommand, type RegisteredMember, type SystemCommand } from '../../../src/replicated/registry.ts';
 import {
   answerMembership,
   type LeaderContext,
   reconcile,
   successorOf,
-} from '../../../src/service/member/leader-tasks.js';
-import { PendingRemovals } from '../../../src/service/member/pending-removals.js';
-import type { Configuration } from '../../../src/service/protocol.js';
-import { peers, registryOf } from '../fakes.js';
+} from '../../../src/service/member/leader-tasks.ts';
+import { PendingRemovals } from '../../../src/service/member/pending-removals.ts';
+import type { Configuration } from '../../../src/service/protocol.ts';
+import { peers, registryOf } from '../fakes.ts';
 
 interface Situation {
   n2?: Partial<RegisteredMember>;

@@ -1,9 +1,9 @@
 /** The rounds in which the leader n1 raises the format level from the floor to 8, and the index of a restored cluster. */
 import { expect, test, vi } from 'vitest';
-import { refusal } from '../../../src/replicated/wire-format.js';
-import { LevelNegotiation } from '../../../src/service/member/level-negotiation.js';
-import { raiseRestoredIndex } from '../../../src/service/member/restored-index.js';
-import { peers, registryOf, type Script, scriptedNetwork } from '../fakes.js';
+import { refusal } from '../../../src/replicated/wire-format.ts';
+import { LevelNegotiation } from '../../../src/service/member/level-negotiation.ts';
+import { raiseRestoredIndex } from '../../../src/service/member/restored-index.ts';
+import { peers, registryOf, type Script, scriptedNetwork } from '../fakes.ts';
 
 const record = {
   type: 'identity',

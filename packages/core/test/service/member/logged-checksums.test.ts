@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { encodeEntry, encodeSystemCommand, PAYLOAD_KIND } from '../../../src/replicated/log-format.js';
-import { LoggedChecksums } from '../../../src/service/member/logged-checksums.js';
-import { encodeCommand } from '../../../src/sessions/commands.js';
+import { encodeEntry, encodeSystemCommand, PAYLOAD_KIND } from '../../../src/replicated/log-format.ts';
+import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts';
+import { encodeCommand } from '../../../src/sessions/commands.ts';
 
 const entryOf = (payload: Uint8Array) => ({
   kind: 'command',

@@ -5,11 +5,11 @@ import {
   decodeRegistry,
   encodeRegistry,
   type SystemCommand,
-} from '../../../src/replicated/registry.js';
-import { membersOf } from '../../../src/service/member/membership.js';
-import { PendingRemovals } from '../../../src/service/member/pending-removals.js';
-import type { Members } from '../../../src/service/types.js';
-import { manualTime, observed, peers, registryOf } from '../fakes.js';
+} from '../../../src/replicated/registry.ts';
+import { membersOf } from '../../../src/service/member/membership.ts';
+import { PendingRemovals } from '../../../src/service/member/pending-removals.ts';
+import type { Members } from '../../../src/service/types.ts';
+import { manualTime, observed, peers, registryOf } from '../fakes.ts';
 
 const SILENCE_MS = 50;
 const REGISTERED = {

@@ -1,14 +1,14 @@
 import type { Transport } from '@dsys/transport';
 import { describe, expect, test } from 'vitest';
-import { decodeReply, encodeRequest, type Introduction } from '../../../src/replicated/wire-format.js';
-import { credentialRule } from '../../../src/service/cluster/member-names.js';
-import type { Credential } from '../../../src/service/cluster/network.js';
-import { allAddresses, askAll } from '../../../src/service/cluster/peer-queries.js';
-import { UnlistedPeers } from '../../../src/service/cluster/unlisted-peers.js';
-import type { DiscoveryContext } from '../../../src/service/member/peer-discovery.js';
-import { PeerDiscovery } from '../../../src/service/member/peer-discovery.js';
-import { listenerOf, type Responder } from '../../../src/service/member/request-handler.js';
-import { scriptedNetwork, viewReply } from '../fakes.js';
+import { decodeReply, encodeRequest, type Introduction } from '../../../src/replicated/wire-format.ts';
+import { credentialRule } from '../../../src/service/cluster/member-names.ts';
+import type { Credential } from '../../../src/service/cluster/network.ts';
+import { allAddresses, askAll } from '../../../src/service/cluster/peer-queries.ts';
+import { UnlistedPeers } from '../../../src/service/cluster/unlisted-peers.ts';
+import type { DiscoveryContext } from '../../../src/service/member/peer-discovery.ts';
+import { PeerDiscovery } from '../../../src/service/member/peer-discovery.ts';
+import { listenerOf, type Responder } from '../../../src/service/member/request-handler.ts';
+import { scriptedNetwork, viewReply } from '../fakes.ts';
 
 const peers = (...ids: string[]) => ids.map((id) => ({ id, address: `${id}:7000` }));
 const tls = { cert: '', key: '', ca: '' };

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
-import { RescueFolder } from '../../../src/service/member/rescue-folder.js';
+import { RescueFolder } from '../../../src/service/member/rescue-folder.ts';
 
 /** A member whose pauses end at once, after a call of `onPause`. */
 function suspended(results: object[], onPause: () => void) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import { SharedBarrier } from '../../../src/service/member/shared-barrier.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import { SharedBarrier } from '../../../src/service/member/shared-barrier.ts';
 
 function barriers() {
   const clock = new ManualClock();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { ManualClock } from '../../../src/driver/time/manual-clock.js';
-import { SnapshotPacer } from '../../../src/service/member/snapshot-pacer.js';
-import { ENTRY_HEAP_BYTES } from '../../../src/snapshots/log-limits.js';
+import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
+import { SnapshotPacer } from '../../../src/service/member/snapshot-pacer.ts';
+import { ENTRY_HEAP_BYTES } from '../../../src/snapshots/log-limits.ts';
 
 const MIB = 2 ** 20;
 

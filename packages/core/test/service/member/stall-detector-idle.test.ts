@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { STALL_TICK_MS, StallDetector } from '../../../src/service/member/stall-detector.js';
+import { STALL_TICK_MS, StallDetector } from '../../../src/service/member/stall-detector.ts';
 
 /** A follower of n2 that has applied everything. */
 function setUp() {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { STALL_TICK_MS, StallDetector } from '../../../src/service/member/stall-detector.js';
+import { STALL_TICK_MS, StallDetector } from '../../../src/service/member/stall-detector.ts';
 
 interface Situation {
   /** The status of n1 at a tick. By default, it has applied all that it knows of, and follows n2. */

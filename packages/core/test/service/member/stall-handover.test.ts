@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { StallHandover } from '../../../src/service/member/stall-handover.js';
+import { StallHandover } from '../../../src/service/member/stall-handover.ts';
 
 /** The leader n1 is stalled, and its follower n2 is one entry ahead. Transfers fail. */
 function pair() {

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import * as heap from '../../../src/driver/configuration/heap.js';
-import { ManualClock, systemClock } from '../../../src/driver/index.js';
-import { heapGuardFor } from '../../../src/service/releases/heap-guard.js';
-import { migrationFailure } from '../../../src/service/releases/status.js';
-import { dryRunOf, shardDryRunOf } from '../../replicated/dry-run.js';
+import * as heap from '../../../src/driver/configuration/heap.ts';
+import { ManualClock, systemClock } from '../../../src/driver/index.ts';
+import { heapGuardFor } from '../../../src/service/releases/heap-guard.ts';
+import { migrationFailure } from '../../../src/service/releases/status.ts';
+import { dryRunOf, shardDryRunOf } from '../../replicated/dry-run.ts';
 
 test('a copy may grow until the further copies would not fit, and the error then names the remedy', () => {
   let usedBytes = 300;

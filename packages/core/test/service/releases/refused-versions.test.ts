@@ -1,8 +1,8 @@
 /** The messages of a member whose code lacks a version that its data needs. */
 import { expect, test } from 'vitest';
-import { handlersOf, manifestsOf } from '../../../src/replicated/definition.js';
-import { checkImplements, missingForEntry } from '../../../src/replicated/releases/versions.js';
-import { rethrowWithResetAdvice } from '../../../src/service/releases/development-data.js';
+import { handlersOf, manifestsOf } from '../../../src/replicated/definition.ts';
+import { checkImplements, missingForEntry } from '../../../src/replicated/releases/versions.ts';
+import { rethrowWithResetAdvice } from '../../../src/service/releases/development-data.ts';
 
 const add = () => undefined;
 const needing = (stateVersion: number, version: number) => ({

@@ -1,6 +1,6 @@
 /** A member's rollout task must run while it has work, and must not wake an idle member. */
 import { expect, test } from 'vitest';
-import { Rollout } from '../../../src/service/releases/rollout.js';
+import { Rollout } from '../../../src/service/releases/rollout.ts';
 
 test.each([
   ['is idle', {}, false],

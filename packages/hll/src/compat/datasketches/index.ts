@@ -7,5 +7,5 @@
  *
  * @module
  */
-export { DataSketchesHyperLogLog, type DataSketchesOptions, type StringEncoding } from './datasketches-hyperloglog.js';
-export type { DataSketchesType } from './serialized.js';
+export { DataSketchesHyperLogLog, type DataSketchesOptions, type StringEncoding } from './datasketches-hyperloglog.ts';
+export type { DataSketchesType } from './serialized.ts';

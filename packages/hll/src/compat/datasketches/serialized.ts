@@ -27,9 +27,9 @@ import {
   writeU8,
   writeU32,
 } from '@dsys/codec';
-import { Registers, registerBytes } from '../../hyperloglog/registers.js';
-import { type Coupons, couponOf, rankIn } from './coupons.js';
-import { EXCEPTION, exceptionTable } from './exceptions.js';
+import { Registers, registerBytes } from '../../hyperloglog/registers.ts';
+import { type Coupons, couponOf, rankIn } from './coupons.ts';
+import { EXCEPTION, exceptionTable } from './exceptions.ts';
 
 /** The width of each serialized register: four, six or eight bits. */
 export type DataSketchesType = 'HLL_4' | 'HLL_6' | 'HLL_8';

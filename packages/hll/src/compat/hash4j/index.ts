@@ -5,4 +5,4 @@
  *
  * @module
  */
-export { type Hash4jOptions, hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from './states.js';
+export { type Hash4jOptions, hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from './states.ts';

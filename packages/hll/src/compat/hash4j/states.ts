@@ -1,11 +1,11 @@
 /** A hash4j state consists only of registers, in the same memory layout as this package's. */
 import { ByteReader, readFixedBytes, resolveStructureOptions, wrongType } from '@dsys/codec';
-import { checkRanks } from '../../formats/binary.js';
-import { HyperLogLog } from '../../hyperloglog/hyperloglog.js';
-import { Registers, registerBytes } from '../../hyperloglog/registers.js';
-import { type HashSource, registersOf } from '../../hyperloglog/state.js';
-import { isRegister, UltraRegisters } from '../../ultraloglog/registers.js';
-import { UltraLogLog } from '../../ultraloglog/ultraloglog.js';
+import { checkRanks } from '../../formats/binary.ts';
+import { HyperLogLog } from '../../hyperloglog/hyperloglog.ts';
+import { Registers, registerBytes } from '../../hyperloglog/registers.ts';
+import { type HashSource, registersOf } from '../../hyperloglog/state.ts';
+import { isRegister, UltraRegisters } from '../../ultraloglog/registers.ts';
+import { UltraLogLog } from '../../ultraloglog/ultraloglog.ts';
 
 /** Options for reading a hash4j state. */
 export interface Hash4jOptions {

@@ -8,6 +8,6 @@
  *
  * @module
  */
-export { PostgresHyperLogLog } from './postgres-hyperloglog.js';
-export type { PostgresParameters, PostgresRepresentation } from './storage.js';
-export { boolean, integer, smallint } from './values.js';
+export { PostgresHyperLogLog } from './postgres-hyperloglog.ts';
+export type { PostgresParameters, PostgresRepresentation } from './storage.ts';
+export { boolean, integer, smallint } from './values.ts';

@@ -16,8 +16,8 @@
  * allows as many hashes as fit in the size of FULL, and any other n allows 2^(n−1).
  */
 import { ByteReader, readFixedBytes, readU8 } from '@dsys/codec';
-import { Registers } from '../../hyperloglog/registers.js';
-import { BitReader, BitWriter } from './bits.js';
+import { Registers } from '../../hyperloglog/registers.ts';
+import { BitReader, BitWriter } from './bits.ts';
 
 /** The parameters of all sketches in a column. Two sketches can be merged only if all four are the same. */
 export interface PostgresParameters {

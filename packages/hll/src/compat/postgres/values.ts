@@ -2,7 +2,7 @@
  * Key encoders that match PostgreSQL's `hll_hash_…` functions. Pass `text` as a string, `bytea` as bytes, and `bigint`
  * as a number or bigint. Narrower types are hashed from fewer bytes, so they need these encoders.
  */
-import { outOfRange, wrongType } from '../../errors.js';
+import { outOfRange, wrongType } from '../../errors.ts';
 
 /**
  * Encodes a 32-bit signed integer as the key that `hll_hash_integer` hashes. A plain number is hashed as a bigint.

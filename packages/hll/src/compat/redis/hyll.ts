@@ -26,9 +26,9 @@ import {
   writeU8,
   writeU32,
 } from '@dsys/codec';
-import { checkRanks } from '../../formats/binary.js';
-import { Registers, registerBytes } from '../../hyperloglog/registers.js';
-import { MAX_RANK, PRECISION } from './murmur.js';
+import { checkRanks } from '../../formats/binary.ts';
+import { Registers, registerBytes } from '../../hyperloglog/registers.ts';
+import { MAX_RANK, PRECISION } from './murmur.ts';
 
 const MAGIC = [0x48, 0x59, 0x4c, 0x4c];
 const HEADER_BYTES = 16;

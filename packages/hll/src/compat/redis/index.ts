@@ -8,5 +8,5 @@
  *
  * @module
  */
-export type { RedisEncoding } from './hyll.js';
-export { type RedisBytesOptions, RedisHyperLogLog } from './redis-hyperloglog.js';
+export type { RedisEncoding } from './hyll.ts';
+export { type RedisBytesOptions, RedisHyperLogLog } from './redis-hyperloglog.ts';

@@ -3,7 +3,7 @@
  * index, and the number of zeros above them determines the rank.
  */
 import { type Key, murmur64aLanes } from '@dsys/hash';
-import { zerosAbove } from '../../hyperloglog/rank.js';
+import { zerosAbove } from '../../hyperloglog/rank.ts';
 
 /** Number of index bits, which is fixed in Redis. */
 export const PRECISION = 14;

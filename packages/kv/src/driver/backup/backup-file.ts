@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { isUint8Array, peekEnvelope, wrongType } from '@dsys/codec';
 import { type Backup, openBackup, WrongBackup } from '@dsys/raft';
-import { decodeMeta, isBbolt, META_BYTES } from '../../etcd/snapshot/bbolt-format.js';
-import { DIGEST_BYTES, paddingAfter } from './backup-trailer.js';
+import { decodeMeta, isBbolt, META_BYTES } from '../../etcd/snapshot/bbolt-format.ts';
+import { DIGEST_BYTES, paddingAfter } from './backup-trailer.ts';
 
 /** The bbolt file in a snapshot of etcd. */
 export interface EtcdDatabase {

@@ -9,14 +9,14 @@ import * as shared from '@dsys/core/service/internal';
 import { appendAll } from '@dsys/core/snapshots';
 import { encodeRecords, type SnapshotPoint } from '@dsys/raft';
 import type { Storage } from '@dsys/wal';
-import { BboltReader } from '../../etcd/snapshot/bbolt-reader.js';
-import { importStore, isAuthEnabled } from '../../etcd/snapshot/import.js';
-import { KvMachine } from '../../store/machine.js';
-import { SLICE_BYTES } from '../../store/slices.js';
-import type { Store } from '../../store/store.js';
-import type { EtcdDatabase } from './backup-file.js';
-import { CLUSTER_ID } from './backup-revisions.js';
-import { type BackupSourceOptions, reported, reporterOf } from './backup-source.js';
+import { BboltReader } from '../../etcd/snapshot/bbolt-reader.ts';
+import { importStore, isAuthEnabled } from '../../etcd/snapshot/import.ts';
+import { KvMachine } from '../../store/machine.ts';
+import { SLICE_BYTES } from '../../store/slices.ts';
+import type { Store } from '../../store/store.ts';
+import type { EtcdDatabase } from './backup-file.ts';
+import { CLUSTER_ID } from './backup-revisions.ts';
+import { type BackupSourceOptions, reported, reporterOf } from './backup-source.ts';
 
 interface ImportOptions extends BackupSourceOptions {
   readonly dir: string;

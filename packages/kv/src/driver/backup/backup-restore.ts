@@ -5,9 +5,9 @@ import * as sharedTcp from '@dsys/core/service-tcp/internal';
 import { recoverFromSurvivor } from '@dsys/raft';
 import { restoreCluster } from '@dsys/raft/driver';
 import { writeRestoredLog } from '@dsys/wal/file';
-import type { Store } from '../../store/store.js';
-import { openBackupFile } from './backup-file.js';
-import { restoreFromEtcd } from './backup-from-etcd.js';
+import type { Store } from '../../store/store.ts';
+import { openBackupFile } from './backup-file.ts';
+import { restoreFromEtcd } from './backup-from-etcd.ts';
 import {
   type BackupSourceOptions,
   chunksOf,
@@ -15,7 +15,7 @@ import {
   reporterOf,
   SOURCE_OPTION_NAMES,
   storeIn,
-} from './backup-source.js';
+} from './backup-source.ts';
 
 /** Options of {@link restoreKv}. */
 export interface RestoreOptions extends BackupSourceOptions {

@@ -8,9 +8,9 @@
  */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import type * as shared from '@dsys/core/service/internal';
-import { REVISIONS_PER_MS } from '../../revisions.js';
-import type { LocalBackend } from '../local-backend.js';
-import type { KvSettings } from '../options.js';
+import { REVISIONS_PER_MS } from '../../revisions.ts';
+import type { LocalBackend } from '../local-backend.ts';
+import type { KvSettings } from '../options.ts';
 
 export const CLUSTER_ID = 'cluster-id';
 /** The increment if the clock is behind the backup's revision. */

@@ -4,8 +4,8 @@ import { isDecodeError, type OptionNames, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { readSessionTable } from '@dsys/core/sessions';
 import { WrongBackup } from '@dsys/raft';
-import { readSnapshot } from '../../store/restore.js';
-import type { Store } from '../../store/store.js';
+import { readSnapshot } from '../../store/restore.ts';
+import type { Store } from '../../store/store.ts';
 
 /** The progress of a restore or an export. */
 export interface BackupProgress {

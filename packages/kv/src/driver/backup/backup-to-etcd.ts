@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { resolveOptions } from '@dsys/codec';
 import { WrongBackup } from '@dsys/raft';
-import { type Buckets, writeBbolt } from '../../etcd/snapshot/bbolt-writer.js';
-import { bucketsOf } from '../../etcd/snapshot/export.js';
-import { REVISIONS_PER_MS } from '../../revisions.js';
-import { SLICE_BYTES } from '../../store/slices.js';
-import { openBackupFile } from './backup-file.js';
-import { FALLBACK_INCREMENT } from './backup-revisions.js';
+import { type Buckets, writeBbolt } from '../../etcd/snapshot/bbolt-writer.ts';
+import { bucketsOf } from '../../etcd/snapshot/export.ts';
+import { REVISIONS_PER_MS } from '../../revisions.ts';
+import { SLICE_BYTES } from '../../store/slices.ts';
+import { openBackupFile } from './backup-file.ts';
+import { FALLBACK_INCREMENT } from './backup-revisions.ts';
 import {
   type BackupSourceOptions,
   chunksOf,
@@ -17,7 +17,7 @@ import {
   reporterOf,
   SOURCE_OPTION_NAMES,
   storeIn,
-} from './backup-source.js';
+} from './backup-source.ts';
 
 /** The chunks of a snapshot in etcd's format. */
 export interface EtcdSnapshot extends AsyncIterable<Uint8Array> {

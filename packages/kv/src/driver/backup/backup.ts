@@ -1,7 +1,7 @@
 /** Online backup. The file is a Raft backup, whose snapshot holds the store. */
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { Embedded } from '../embedded.js';
+import type { Embedded } from '../embedded.ts';
 
 /** The chunks of a backup file. Read them once, to the end or until `break`, which releases the snapshot. */
 export interface KvBackup extends AsyncIterable<Uint8Array> {

@@ -21,9 +21,9 @@
  */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import { type Command, MAX_CHECKPOINTED_LEASES } from '../../store/commands.js';
-import type { Lease } from '../../store/leases.js';
-import type { Store } from '../../store/store.js';
+import { type Command, MAX_CHECKPOINTED_LEASES } from '../../store/commands.ts';
+import type { Lease } from '../../store/leases.ts';
+import type { Store } from '../../store/store.ts';
 
 /** The parts of a member that checkpoints use. */
 export interface CheckpointContext {

@@ -3,8 +3,8 @@
  * keeps the timers in a heap, so a lease costs nothing until it is due.
  */
 import type { Clock } from '@dsys/core/driver';
-import type { Lease, LeaseObserver, LeaseTable } from '../../store/leases.js';
-import { TimerHeap } from './timer-heap.js';
+import type { Lease, LeaseObserver, LeaseTable } from '../../store/leases.ts';
+import { TimerHeap } from './timer-heap.ts';
 
 export const MAX_CHECKPOINT_INTERVAL_MS = 60_000;
 const MAX_GRACE_MS = 5_000;

@@ -15,8 +15,8 @@
  * one grace period in total, and one checkpoint interval for each leader that ends without a handover.
  */
 import { assert } from '@dsys/codec';
-import { MAX_CHECKPOINTED_LEASES, MAX_EXPIRED_LEASES } from '../../store/commands.js';
-import { type CheckpointContext, LeaseCheckpoints } from './lease-checkpoints.js';
+import { MAX_CHECKPOINTED_LEASES, MAX_EXPIRED_LEASES } from '../../store/commands.ts';
+import { type CheckpointContext, LeaseCheckpoints } from './lease-checkpoints.ts';
 import {
   checkpointIntervalMs,
   followsClock,
@@ -24,7 +24,7 @@ import {
   MAX_CHECKPOINT_INTERVAL_MS,
   type Timer,
   timesOf,
-} from './lease-schedule.js';
+} from './lease-schedule.ts';
 
 /** The parts of a member that the timers use. */
 export interface LeaseContext extends CheckpointContext {

@@ -1,5 +1,5 @@
 /** Decides when the leader compacts the history, and up to which revision. */
-import type { Store } from '../../store/store.js';
+import type { Store } from '../../store/store.ts';
 
 export interface HistoryLimits {
   readonly maxAgeMs: number;

@@ -6,9 +6,9 @@
  * revisions, so it is hashed one frame per turn of the event loop while writes continue.
  */
 import { xxh32 } from '@dsys/hash';
-import type { Sliced } from '../../store/slices.js';
-import { writeSnapshot } from '../../store/snapshot.js';
-import type { LocalStore } from '../local-store.js';
+import type { Sliced } from '../../store/slices.ts';
+import { writeSnapshot } from '../../store/snapshot.ts';
+import type { LocalStore } from '../local-store.ts';
 
 export class HashCheck {
   readonly cause: string = "A member's copy of the store is corrupt, most likely one that differs from the majority.";

@@ -4,7 +4,7 @@ import * as shared from '@dsys/core/service/internal';
 import { xxh64 } from '@dsys/hash';
 import type { RaftNode } from '@dsys/raft/driver';
 import type { NodeId } from '@dsys/transport';
-import type { Embedded } from '../embedded.js';
+import type { Embedded } from '../embedded.ts';
 
 /** etcd's API reserves 0 for "none". */
 const nonZeroHash = (text: string): bigint => xxh64(text) || 1n;

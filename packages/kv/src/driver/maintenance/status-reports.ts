@@ -8,7 +8,7 @@ import * as f from '@dsys/codec/schema';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
 import { type NodeId, type RequestReply, requestReply } from '@dsys/transport';
-import type { KvStatus } from '../kv-member.js';
+import type { KvStatus } from '../kv-member.ts';
 
 /** The parts of a member's status and health that etcd's API can carry. */
 export type StatusReport = Pick<ServiceHealth, 'reasons' | 'warnings'> &

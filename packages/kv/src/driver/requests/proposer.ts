@@ -7,10 +7,10 @@
  */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { PriorityOptions } from '../../backend.js';
-import { KvError } from '../../errors.js';
-import type { KvResponse } from '../../model.js';
-import { PendingWrites } from '../../pending-writes.js';
+import type { PriorityOptions } from '../../backend.ts';
+import { KvError } from '../../errors.ts';
+import type { KvResponse } from '../../model.ts';
+import { PendingWrites } from '../../pending-writes.ts';
 import {
   type Command,
   decodeCommand,
@@ -18,13 +18,13 @@ import {
   encodeCommand,
   type Result,
   type Write,
-} from '../../store/commands.js';
-import { isLargeTxn } from '../../store/validation.js';
-import type { AwaitedWrite, LocalStore } from '../local-store.js';
-import type { KvSettings } from '../options.js';
-import { ProposalCounts } from '../telemetry/metrics.js';
-import { refusalError } from './request-checks.js';
-import { type BatchResults, MAX_BATCH_BYTES, WriteBatcher } from './write-batcher.js';
+} from '../../store/commands.ts';
+import { isLargeTxn } from '../../store/validation.ts';
+import type { AwaitedWrite, LocalStore } from '../local-store.ts';
+import type { KvSettings } from '../options.ts';
+import { ProposalCounts } from '../telemetry/metrics.ts';
+import { refusalError } from './request-checks.ts';
+import { type BatchResults, MAX_BATCH_BYTES, WriteBatcher } from './write-batcher.ts';
 
 type Priority = PriorityOptions['priority'];
 

@@ -4,12 +4,12 @@
  * one has joined, so each is linearizable.
  */
 import type * as shared from '@dsys/core/service/internal';
-import type { ReadOptions } from '../../backend.js';
-import { isSingleKey } from '../../keys.js';
-import type { KvRequest, KvResponse } from '../../model.js';
-import { execute } from '../../store/execution.js';
-import type { LocalStore } from '../local-store.js';
-import { refusalError } from './request-checks.js';
+import type { ReadOptions } from '../../backend.ts';
+import { isSingleKey } from '../../keys.ts';
+import type { KvRequest, KvResponse } from '../../model.ts';
+import { execute } from '../../store/execution.ts';
+import type { LocalStore } from '../local-store.ts';
+import { refusalError } from './request-checks.ts';
 
 type Response = KvResponse | Promise<KvResponse>;
 

@@ -1,10 +1,10 @@
 /** Checks a request before it reaches the log, and turns refusals into errors. */
 import { isUint8Array, outOfRange, wrongType } from '@dsys/codec';
 import { checkInteger } from '@dsys/codec/schema';
-import { Compacted, KvError, type KvErrorCode } from '../../errors.js';
-import type { Comparison, KeyRange, KvRequest } from '../../model.js';
-import { COMPARED_FIELDS, OPERATORS, SORT_FIELDS } from '../../store/request-codec.js';
-import { MAX_TXN_OPERATIONS, validate } from '../../store/validation.js';
+import { Compacted, KvError, type KvErrorCode } from '../../errors.ts';
+import type { Comparison, KeyRange, KvRequest } from '../../model.ts';
+import { COMPARED_FIELDS, OPERATORS, SORT_FIELDS } from '../../store/request-codec.ts';
+import { MAX_TXN_OPERATIONS, validate } from '../../store/validation.ts';
 
 const MESSAGES: Readonly<Partial<Record<KvErrorCode, string>>> = {
   'empty-key': 'A key must not be empty.',

@@ -7,8 +7,8 @@
  */
 import { ByteWriter } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import { encodeCommand, type Result, WRITE, type Write } from '../../store/commands.js';
-import { REQUEST } from '../../store/request-codec.js';
+import { encodeCommand, type Result, WRITE, type Write } from '../../store/commands.ts';
+import { REQUEST } from '../../store/request-codec.ts';
 
 const MAX_BATCH_WRITES = 256;
 /** A batch is sent once it has this size, and a larger write is sent alone. */

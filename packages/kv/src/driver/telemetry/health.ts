@@ -1,6 +1,6 @@
 /** The store's own health warnings. */
 import type { HealthIssue } from '@dsys/core/service';
-import type { StoreStatus } from '../local-backend.js';
+import type { StoreStatus } from '../local-backend.ts';
 
 const NEARLY_FULL = 0.8;
 

@@ -1,6 +1,6 @@
 /** The store's metrics. All are read on collection. */
 import type { MetricSet } from '@dsys/core/service/internal';
-import type { KvStatus } from '../kv-member.js';
+import type { KvStatus } from '../kv-member.ts';
 
 type Gauge = readonly [name: string, unit: string, description: string, read: (status: KvStatus) => number];
 

@@ -6,11 +6,11 @@
  * A watcher leaves the pass when it has caught up, or has no room for more changes. It leaves with whole revisions in
  * its queue, and with `from` at a revision before which it has missed nothing.
  */
-import { SLICE_BYTES, type Sliced } from '../../store/slices.js';
-import type { Store } from '../../store/store.js';
-import { missedRevisions } from './missed-revisions.js';
-import { changeAt, MATCH_COST, sizeOf, type Watcher } from './watcher.js';
-import { WatcherIndex } from './watcher-index.js';
+import { SLICE_BYTES, type Sliced } from '../../store/slices.ts';
+import type { Store } from '../../store/store.ts';
+import { missedRevisions } from './missed-revisions.ts';
+import { changeAt, MATCH_COST, sizeOf, type Watcher } from './watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
 
 /** The part of the hub that a pass uses. */
 export interface PassOwner {

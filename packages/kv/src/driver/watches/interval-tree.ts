@@ -4,8 +4,8 @@
  *
  * With n distinct ranges, adding and deleting take O(log n) time. A search takes that once, and at most again per match.
  */
-import { compareBytes, isOpenEnded } from '../../keys.js';
-import type { KeyRange } from '../../model.js';
+import { compareBytes, isOpenEnded } from '../../keys.ts';
+import type { KeyRange } from '../../model.ts';
 
 /** The exclusive end of a range, or `null` if it has none. */
 type End = Uint8Array | null;

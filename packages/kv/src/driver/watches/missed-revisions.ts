@@ -5,10 +5,10 @@
  * The result may include too many revisions, but never too few. If the index would cost more than it saves, as for a
  * large and busy range, all revisions count as missed.
  */
-import type { KeyRange } from '../../model.js';
-import { SLICE_ITEMS, type Sliced } from '../../store/slices.js';
-import type { Store } from '../../store/store.js';
-import { NEVER, NO_SLOT } from '../../store/versions.js';
+import type { KeyRange } from '../../model.ts';
+import { SLICE_ITEMS, type Sliced } from '../../store/slices.ts';
+import type { Store } from '../../store/store.ts';
+import { NEVER, NO_SLOT } from '../../store/versions.ts';
 
 /** A range, and its first revision to read. That revision must not be compacted. */
 interface Position {

@@ -4,16 +4,16 @@
  * caught up. Both use the same history, so there are no gaps or duplicates, and a slow consumer never delays a write.
  */
 import type { Clock } from '@dsys/core/driver';
-import { Compacted } from '../../errors.js';
-import { isSingleKey } from '../../keys.js';
-import type { Change, WatchRequest } from '../../model.js';
-import { SLICE_BYTES, SLICE_ITEMS, type Sliced } from '../../store/slices.js';
-import type { Pin, Store } from '../../store/store.js';
-import { NO_SLOT } from '../../store/versions.js';
-import type { Scheduler } from '../scheduler.js';
-import { CatchUpPass, type PassOwner } from './catch-up-pass.js';
-import { changeAt, MATCH_COST, sizeOf, Watcher, type WatcherOwner } from './watcher.js';
-import { WatcherIndex } from './watcher-index.js';
+import { Compacted } from '../../errors.ts';
+import { isSingleKey } from '../../keys.ts';
+import type { Change, WatchRequest } from '../../model.ts';
+import { SLICE_BYTES, SLICE_ITEMS, type Sliced } from '../../store/slices.ts';
+import type { Pin, Store } from '../../store/store.ts';
+import { NO_SLOT } from '../../store/versions.ts';
+import type { Scheduler } from '../scheduler.ts';
+import { CatchUpPass, type PassOwner } from './catch-up-pass.ts';
+import { changeAt, MATCH_COST, sizeOf, Watcher, type WatcherOwner } from './watcher.ts';
+import { WatcherIndex } from './watcher-index.ts';
 
 /** The queues of all watchers together may hold this many times the limit of one. */
 const MAX_FULL_QUEUES = 64;

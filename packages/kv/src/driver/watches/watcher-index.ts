@@ -1,8 +1,8 @@
 /** Finds the watchers of a key, without testing the others. */
 import { xxh32 } from '@dsys/hash';
-import { isSingleKey } from '../../keys.js';
-import { IntervalTree } from './interval-tree.js';
-import type { Watcher } from './watcher.js';
+import { isSingleKey } from '../../keys.ts';
+import { IntervalTree } from './interval-tree.ts';
+import type { Watcher } from './watcher.ts';
 
 export class WatcherIndex {
   /** The watchers of single keys, by the key's hash. */

@@ -1,12 +1,12 @@
 /** One watch: its filter, its position and its bounded queue. The hub fills the queue. */
 import { assert } from '@dsys/codec';
 import type { Clock } from '@dsys/core/driver';
-import type { ChangeStream } from '../../backend.js';
-import { WatchStalled } from '../../errors.js';
-import { isOpenEnded, isSingleKey, NO_BYTES } from '../../keys.js';
-import type { Change, ChangeBatch, WatchRequest } from '../../model.js';
-import type { Store } from '../../store/store.js';
-import { NO_SLOT, VERSION_OVERHEAD_BYTES, type Versions } from '../../store/versions.js';
+import type { ChangeStream } from '../../backend.ts';
+import { WatchStalled } from '../../errors.ts';
+import { isOpenEnded, isSingleKey, NO_BYTES } from '../../keys.ts';
+import type { Change, ChangeBatch, WatchRequest } from '../../model.ts';
+import type { Store } from '../../store/store.ts';
+import { NO_SLOT, VERSION_OVERHEAD_BYTES, type Versions } from '../../store/versions.ts';
 
 /** The part of the hub that a watcher uses. */
 export interface WatcherOwner {

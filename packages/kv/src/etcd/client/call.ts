@@ -1,9 +1,9 @@
 /** One gRPC call on an HTTP/2 stream (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md). */
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders, sensitiveHeaders } from 'node:http2';
-import { decodeStatusMessage, FrameReader, formatTimeout, frame, GrpcError, Status } from '../grpc/index.js';
-import { decode, grpcPathOf, METHODS, type MethodName, type RequestInitOf, type ResponseOf } from '../proto/index.js';
-import type { Connection, OpenCall } from './connection.js';
-import { Failure, failureOfStatus } from './failure.js';
+import { decodeStatusMessage, FrameReader, formatTimeout, frame, GrpcError, Status } from '../grpc/index.ts';
+import { decode, grpcPathOf, METHODS, type MethodName, type RequestInitOf, type ResponseOf } from '../proto/index.ts';
+import type { Connection, OpenCall } from './connection.ts';
+import { Failure, failureOfStatus } from './failure.ts';
 
 export interface CallSettings {
   /** Whether the call has no effect that a second one would duplicate. */

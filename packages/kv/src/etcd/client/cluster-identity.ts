@@ -8,9 +8,9 @@
  */
 import type { Clock } from '@dsys/core/driver';
 import type { ClusterReplacement } from '@dsys/core/service/internal';
-import { REVISIONS_PER_MS } from '../../revisions.js';
-import type { Endpoint } from './endpoints.js';
-import { Failure } from './failure.js';
+import { REVISIONS_PER_MS } from '../../revisions.ts';
+import type { Endpoint } from './endpoints.ts';
+import { Failure } from './failure.ts';
 
 /** The part of a Status response that identifies a cluster. */
 export interface ClusterInfo {

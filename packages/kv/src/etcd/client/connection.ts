@@ -16,9 +16,9 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Clock } from '@dsys/core/driver';
 import { sharedLookup } from '@dsys/transport';
-import type { Endpoint } from './endpoints.js';
-import { Failure, failureOfConnect } from './failure.js';
-import type { ClientSettings } from './options.js';
+import type { Endpoint } from './endpoints.ts';
+import { Failure, failureOfConnect } from './failure.ts';
+import type { ClientSettings } from './options.ts';
 
 /** Silence is counted in ticks, so that a pause of this process is not mistaken for a failure of the server. */
 const TICK_MS = 500;

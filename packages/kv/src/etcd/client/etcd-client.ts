@@ -2,16 +2,16 @@
 import { systemClock } from '@dsys/core/driver';
 import { NotApplied, type ServiceHealth } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import { Kv } from '../../api/kv.js';
-import type { CallOptions } from '../../backend.js';
-import { checkOptions } from '../../backend-options.js';
-import { STATUS_OF } from '../grpc/metadata.js';
-import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.js';
-import { Call, encodeRequest } from './call.js';
-import { Caller, errorOf, READ, STALE_READ, WRITE } from './caller.js';
-import { Failure } from './failure.js';
-import { type ClientTlsOptions, type ConnectOptions, clientSettingsOf } from './options.js';
-import { RemoteBackend } from './remote-backend.js';
+import { Kv } from '../../api/kv.ts';
+import type { CallOptions } from '../../backend.ts';
+import { checkOptions } from '../../backend-options.ts';
+import { STATUS_OF } from '../grpc/metadata.ts';
+import type { MethodName, RequestInitOf, ResponseOf } from '../proto/index.ts';
+import { Call, encodeRequest } from './call.ts';
+import { Caller, errorOf, READ, STALE_READ, WRITE } from './caller.ts';
+import { Failure } from './failure.ts';
+import { type ClientTlsOptions, type ConnectOptions, clientSettingsOf } from './options.ts';
+import { RemoteBackend } from './remote-backend.ts';
 
 /** A member of the cluster. */
 export interface EtcdMember {

@@ -1,7 +1,7 @@
 /** Classifies the failure of one attempt. The class decides whether a request may be sent again. */
 import { BrandedError } from '@dsys/codec';
-import type { KvError } from '../../errors.js';
-import { type EtcdErrorName, etcdErrorName, GrpcError, STALLED_MEMBER, Status, toKvError } from '../grpc/index.js';
+import type { KvError } from '../../errors.ts';
+import { type EtcdErrorName, etcdErrorName, GrpcError, STALLED_MEMBER, Status, toKvError } from '../grpc/index.ts';
 
 /**
  * - `unavailable`: the request had no effect, and another member or a later attempt may succeed.

@@ -2,13 +2,13 @@
 import type { Clock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { dnsDelayOf } from '@dsys/transport';
-import type { ResponseOf } from '../proto/index.js';
-import { Call, encodeRequest } from './call.js';
-import { ClusterIdentity, type ClusterInfo } from './cluster-identity.js';
-import { Connection } from './connection.js';
-import type { Endpoint } from './endpoints.js';
-import { Failure, failureOfConnect } from './failure.js';
-import type { ClientSettings } from './options.js';
+import type { ResponseOf } from '../proto/index.ts';
+import { Call, encodeRequest } from './call.ts';
+import { ClusterIdentity, type ClusterInfo } from './cluster-identity.ts';
+import { Connection } from './connection.ts';
+import type { Endpoint } from './endpoints.ts';
+import { Failure, failureOfConnect } from './failure.ts';
+import type { ClientSettings } from './options.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
 /** A caller tries the next endpoint after this time. The handshake continues, so a slow endpoint is still reached. */

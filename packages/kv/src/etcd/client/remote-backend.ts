@@ -7,9 +7,9 @@ import type {
   KvBackend,
   PriorityOptions,
   ReadOptions,
-} from '../../backend.js';
-import { checkOptions, EXECUTE_NAMES, GRANT_NAMES, REVOKE_NAMES } from '../../backend-options.js';
-import { compareBytes } from '../../keys.js';
+} from '../../backend.ts';
+import { checkOptions, EXECUTE_NAMES, GRANT_NAMES, REVOKE_NAMES } from '../../backend-options.ts';
+import { compareBytes } from '../../keys.ts';
 import type {
   KvRequest,
   KvResponse,
@@ -18,10 +18,10 @@ import type {
   TxnRequest,
   TxnResponse,
   WatchRequest,
-} from '../../model.js';
-import { IMPLICIT_LEASE } from '../grpc/metadata.js';
-import { type Caller, type Policy, READ, STALE_READ, WRITE } from './caller.js';
-import { Renewals } from './renewals.js';
+} from '../../model.ts';
+import { IMPLICIT_LEASE } from '../grpc/metadata.ts';
+import { type Caller, type Policy, READ, STALE_READ, WRITE } from './caller.ts';
+import { Renewals } from './renewals.ts';
 import {
   deleteRequestOf,
   deleteResponseOf,
@@ -31,8 +31,8 @@ import {
   rangeResponseOf,
   txnRequestOf,
   txnResponseOf,
-} from './translate.js';
-import { RemoteWatch } from './watch.js';
+} from './translate.ts';
+import { RemoteWatch } from './watch.ts';
 
 const IMPLICIT_GRANT: Policy = { ...WRITE, metadata: { [IMPLICIT_LEASE]: 'true' } };
 

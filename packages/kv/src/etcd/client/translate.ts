@@ -1,5 +1,5 @@
 /** Translates the store's requests to etcd's messages, and etcd's responses back. */
-import { NO_BYTES } from '../../keys.js';
+import { NO_BYTES } from '../../keys.ts';
 import type {
   Change,
   Comparison,
@@ -15,8 +15,8 @@ import type {
   TxnRequest,
   TxnResponse,
   WatchRequest,
-} from '../../model.js';
-import { ENUMS, type Message, type MessageInit } from '../proto/index.js';
+} from '../../model.ts';
+import { ENUMS, type Message, type MessageInit } from '../proto/index.ts';
 
 const SORT_TARGETS = {
   key: 'KEY',

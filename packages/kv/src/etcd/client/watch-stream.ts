@@ -7,10 +7,10 @@
  */
 
 import type { Clock } from '@dsys/core/driver';
-import type { Message, MessageInit } from '../proto/index.js';
-import { Call, encodeRequest } from './call.js';
-import type { Connection } from './connection.js';
-import { Failure } from './failure.js';
+import type { Message, MessageInit } from '../proto/index.ts';
+import { Call, encodeRequest } from './call.ts';
+import type { Connection } from './connection.ts';
+import { Failure } from './failure.ts';
 
 export type WatchResponse = Message<'WatchResponse'>;
 

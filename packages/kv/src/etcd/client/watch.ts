@@ -5,17 +5,17 @@
  */
 import { NotApplied } from '@dsys/core/service';
 import * as shared from '@dsys/core/service/internal';
-import type { CallOptions, ChangeStream } from '../../backend.js';
-import { Compacted, KvError } from '../../errors.js';
-import { rangeIncludes, ZERO_BYTE } from '../../keys.js';
-import type { Change, ChangeBatch, KeyRange, WatchRequest } from '../../model.js';
-import { EMPTY_WATCH_RANGE, etcdErrorName, Status } from '../grpc/index.js';
-import { ITEM_BYTES } from './call.js';
-import { type Attempt, backoffMs, type Caller, type Policy, READ } from './caller.js';
-import type { Connection } from './connection.js';
-import { Failure, failureOfStatus } from './failure.js';
-import { changeOf, watchRequestOf } from './translate.js';
-import { keepsCompactedDeletes, type WatchResponse, WatchStream } from './watch-stream.js';
+import type { CallOptions, ChangeStream } from '../../backend.ts';
+import { Compacted, KvError } from '../../errors.ts';
+import { rangeIncludes, ZERO_BYTE } from '../../keys.ts';
+import type { Change, ChangeBatch, KeyRange, WatchRequest } from '../../model.ts';
+import { EMPTY_WATCH_RANGE, etcdErrorName, Status } from '../grpc/index.ts';
+import { ITEM_BYTES } from './call.ts';
+import { type Attempt, backoffMs, type Caller, type Policy, READ } from './caller.ts';
+import type { Connection } from './connection.ts';
+import { Failure, failureOfStatus } from './failure.ts';
+import { changeOf, watchRequestOf } from './translate.ts';
+import { keepsCompactedDeletes, type WatchResponse, WatchStream } from './watch-stream.ts';
 
 export const MAX_QUEUE_BYTES: number = 8 * 2 ** 20;
 /** A subscription that has lasted this long resets the backoff, as progress does. An idle store makes none. */

@@ -1,6 +1,6 @@
 /** Compressed requests (grpc/grpc, doc/compression.md). Responses are never compressed, which the protocol allows. */
 import { gunzipSync } from 'node:zlib';
-import { GrpcError, Status } from './status.js';
+import { GrpcError, Status } from './status.ts';
 
 /** The value of `grpc-accept-encoding`. */
 export const ACCEPTED_ENCODINGS = 'gzip';

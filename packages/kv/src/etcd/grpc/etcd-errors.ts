@@ -1,9 +1,9 @@
 /** etcd's errors. Clients recognize them by their text, so it is part of the protocol (etcd 3.5, api/v3rpc/rpctypes). */
 import { isError } from '@dsys/codec';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import { Compacted, KvError, type KvErrorCode } from '../../errors.js';
-import { ProtoError } from '../proto/index.js';
-import { GrpcError, Status } from './status.js';
+import { Compacted, KvError, type KvErrorCode } from '../../errors.ts';
+import { ProtoError } from '../proto/index.ts';
+import { GrpcError, Status } from './status.ts';
 
 const PREFIX = 'etcdserver: ';
 

@@ -1,8 +1,8 @@
 /** gRPC's message framing: a compression flag, a 32-bit big-endian length and the message (doc/PROTOCOL-HTTP2.md). */
 import type { Buffer } from 'node:buffer';
-import { encode, type MessageInit, type MessageName } from '../proto/index.js';
-import { PartialMessage } from './partial-message.js';
-import { GrpcError, Status } from './status.js';
+import { encode, type MessageInit, type MessageName } from '../proto/index.ts';
+import { PartialMessage } from './partial-message.ts';
+import { GrpcError, Status } from './status.ts';
 
 export const PREFIX_BYTES = 5;
 

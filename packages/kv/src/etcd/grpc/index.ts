@@ -7,6 +7,6 @@ export {
   STALLED_MEMBER,
   toGrpcError,
   toKvError,
-} from './etcd-errors.js';
-export { FrameReader, frame } from './framing.js';
-export { decodeStatusMessage, encodeStatusMessage, formatTimeout, GrpcError, parseTimeout, Status } from './status.js';
+} from './etcd-errors.ts';
+export { FrameReader, frame } from './framing.ts';
+export { decodeStatusMessage, encodeStatusMessage, formatTimeout, GrpcError, parseTimeout, Status } from './status.ts';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { NO_BYTES } from '../../keys.js';
+import { NO_BYTES } from '../../keys.ts';
 
 /** The start of a message that spans several chunks. It copies them, because a small chunk can pin a large buffer. */
 export class PartialMessage {

@@ -12,7 +12,7 @@ import {
   saturate,
   schemaOf,
   VARINT,
-} from './schema.js';
+} from './schema.ts';
 
 const FIXED64 = 1;
 const FIXED32 = 5;

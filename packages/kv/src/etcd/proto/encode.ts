@@ -11,7 +11,7 @@ import {
   type MessageName,
   type Schema,
   schemaOf,
-} from './schema.js';
+} from './schema.ts';
 
 /** Encodes a message, after `offset` bytes that the caller must fill. Fields with default values are left out. */
 export function encode<N extends MessageName>(name: N, message: MessageInit<N>, offset = 0): Buffer {

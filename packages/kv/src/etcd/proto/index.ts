@@ -1,6 +1,6 @@
-export { decode } from './decode.js';
-export { encode, sizeOf } from './encode.js';
-export { ENUMS } from './messages.js';
+export { decode } from './decode.ts';
+export { encode, sizeOf } from './encode.ts';
+export { ENUMS } from './messages.ts';
 export {
   grpcPathOf,
   METHODS,
@@ -9,5 +9,5 @@ export {
   type RequestOf,
   type ResponseInitOf,
   type ResponseOf,
-} from './methods.js';
-export { type Message, type MessageInit, type MessageName, ProtoError } from './schema.js';
+} from './methods.ts';
+export { type Message, type MessageInit, type MessageName, ProtoError } from './schema.ts';

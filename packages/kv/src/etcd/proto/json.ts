@@ -3,7 +3,7 @@
  * field names, 64-bit integers as strings, bytes in base64, enums by name, and no fields with default values.
  */
 import { Buffer } from 'node:buffer';
-import { SLICE_BYTES } from './encode.js';
+import { SLICE_BYTES } from './encode.ts';
 import {
   type Field,
   type Fields,
@@ -16,7 +16,7 @@ import {
   type Schema,
   saturate,
   schemaOf,
-} from './schema.js';
+} from './schema.ts';
 
 /**
  * Parses a message and skips unknown fields.

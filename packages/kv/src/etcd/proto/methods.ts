@@ -1,5 +1,5 @@
 /** The calls of etcd's v3 API. */
-import type { Message, MessageInit } from './schema.js';
+import type { Message, MessageInit } from './schema.ts';
 
 /** Each call is `[service, request, response, kind, ...paths]`. The paths are the JSON gateway's, below `/v3/`. */
 export const METHODS = {

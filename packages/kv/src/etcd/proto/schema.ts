@@ -1,7 +1,7 @@
 /** The TypeScript types of the messages, and the form of the field tables that the codecs use. */
 import { BrandedError } from '@dsys/codec';
-import { NO_BYTES } from '../../keys.js';
-import { ENUMS, MESSAGES } from './messages.js';
+import { NO_BYTES } from '../../keys.ts';
+import { ENUMS, MESSAGES } from './messages.ts';
 
 type Tables = typeof MESSAGES;
 export type MessageName = keyof Tables;

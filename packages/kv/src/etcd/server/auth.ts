@@ -2,8 +2,8 @@
  * etcd's Auth service, as far as clients probe it. The server has no users or roles, so these calls get the answers of
  * an etcd that has none. A client that has a password continues without it after "authentication is not enabled".
  */
-import { type EtcdErrorName, etcdError } from '../grpc/index.js';
-import type { Handlers, ServerContext } from './handlers.js';
+import { type EtcdErrorName, etcdError } from '../grpc/index.ts';
+import type { Handlers, ServerContext } from './handlers.ts';
 
 const refuse = (name: EtcdErrorName) => (): never => {
   throw etcdError(name);

@@ -1,4 +1,4 @@
-import type { Call } from './handlers.js';
+import type { Call } from './handlers.ts';
 
 /** Most calls never need their signal, and an `AbortController` costs more than decoding a put. */
 export class LazyCall implements Call {

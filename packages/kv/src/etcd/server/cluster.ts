@@ -4,10 +4,10 @@
  */
 import { isError } from '@dsys/codec';
 import { type MemberInfo, NotApplied, OutcomeUnknown } from '@dsys/core/service';
-import type { KvMember } from '../../driver/kv-member.js';
-import { etcdError, GrpcError, Status } from '../grpc/index.js';
-import type { MessageInit } from '../proto/index.js';
-import type { Call, Handlers, ServerContext } from './handlers.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import { etcdError, GrpcError, Status } from '../grpc/index.ts';
+import type { MessageInit } from '../proto/index.ts';
+import type { Call, Handlers, ServerContext } from './handlers.ts';
 
 const CLIENT_URLS = 'client-urls/';
 const clientUrlsItem = (memberId: bigint): string => CLIENT_URLS + memberId.toString(16);

@@ -2,22 +2,22 @@
  * etcd's Lock and Election services (etcd, server/etcdserver/api/v3lock and v3election). The error texts are those of
  * its package client/v3/concurrency.
  */
-import type { Context } from '../../api/context.js';
-import { Scope } from '../../api/scope.js';
-import { openStream } from '../../api/watch.js';
-import type { CallOptions, PriorityOptions } from '../../backend.js';
-import { Compacted, WatchStalled } from '../../errors.js';
-import { compareBytes } from '../../keys.js';
-import type { KeyValue } from '../../model.js';
-import { isContender, rangeUnder } from '../../recipes/layout.js';
-import { findContender } from '../../recipes/queue.js';
-import { GrpcError, Status } from '../grpc/index.js';
-import type { Message } from '../proto/index.js';
-import { optionsOf } from './cluster.js';
-import type { Handlers, ServerContext } from './handlers.js';
-import { isCreatedAt, LockQueue } from './lock-queue.js';
-import type { Limits } from './options.js';
-import { keyValueMessage } from './translate.js';
+import type { Context } from '../../api/context.ts';
+import { Scope } from '../../api/scope.ts';
+import { openStream } from '../../api/watch.ts';
+import type { CallOptions, PriorityOptions } from '../../backend.ts';
+import { Compacted, WatchStalled } from '../../errors.ts';
+import { compareBytes } from '../../keys.ts';
+import type { KeyValue } from '../../model.ts';
+import { isContender, rangeUnder } from '../../recipes/layout.ts';
+import { findContender } from '../../recipes/queue.ts';
+import { GrpcError, Status } from '../grpc/index.ts';
+import type { Message } from '../proto/index.ts';
+import { optionsOf } from './cluster.ts';
+import type { Handlers, ServerContext } from './handlers.ts';
+import { isCreatedAt, LockQueue } from './lock-queue.ts';
+import type { Limits } from './options.ts';
+import { keyValueMessage } from './translate.ts';
 
 const releaseOptionsOf = ({ timeoutMs, signal }: CallOptions): PriorityOptions => ({
   timeoutMs,

@@ -4,7 +4,7 @@ import type { Log } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import type { PemCredentials } from '@dsys/transport';
 import { secureContextOf } from '@dsys/transport/port';
-import { tlsOf } from './options.js';
+import { tlsOf } from './options.ts';
 
 /** Returns the credentials for a port that does not authenticate its clients. */
 export const withoutClientAuth = ({ ca: _ca, crl: _crl, ...own }: PemCredentials): PemCredentials => own;

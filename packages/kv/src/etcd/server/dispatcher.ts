@@ -1,11 +1,11 @@
 /** The routes of a server, and the limits that apply to all of its calls together. */
-import type { KvMember } from '../../driver/kv-member.js';
-import { etcdError, GrpcError, STALLED_MEMBER, Status } from '../grpc/index.js';
-import { grpcPathOf, METHODS, type MessageName, type MethodName } from '../proto/index.js';
-import type { BufferBudget } from './buffer-budget.js';
-import { GrpcMetrics, type MethodMetrics } from './grpc-metrics.js';
-import type { Handlers } from './handlers.js';
-import type { Limits } from './options.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import { etcdError, GrpcError, STALLED_MEMBER, Status } from '../grpc/index.ts';
+import { grpcPathOf, METHODS, type MessageName, type MethodName } from '../proto/index.ts';
+import type { BufferBudget } from './buffer-budget.ts';
+import { GrpcMetrics, type MethodMetrics } from './grpc-metrics.ts';
+import type { Handlers } from './handlers.ts';
+import type { Limits } from './options.ts';
 
 export interface Route {
   readonly method: MethodName;

@@ -4,13 +4,13 @@
  */
 import type { Readable, Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { GrpcError, Status, toGrpcError } from '../grpc/index.js';
-import { SLICE_BYTES } from '../proto/encode.js';
-import { sizeOf } from '../proto/index.js';
-import type { Fields } from '../proto/schema.js';
-import { LazyCall } from './call.js';
-import type { Dispatcher, Route } from './dispatcher.js';
-import type { Call, Inbox, Outbox } from './handlers.js';
+import { GrpcError, Status, toGrpcError } from '../grpc/index.ts';
+import { SLICE_BYTES } from '../proto/encode.ts';
+import { sizeOf } from '../proto/index.ts';
+import type { Fields } from '../proto/schema.ts';
+import { LazyCall } from './call.ts';
+import type { Dispatcher, Route } from './dispatcher.ts';
+import type { Call, Inbox, Outbox } from './handlers.ts';
 
 const deadlineExceeded = (): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
 

@@ -1,15 +1,15 @@
 /** A call in gRPC's encoding, on an HTTP/2 stream (grpc/grpc, doc/PROTOCOL-HTTP2.md). */
 import { Buffer } from 'node:buffer';
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import { ACCEPTED_ENCODINGS, decompress } from '../grpc/compression.js';
-import { CompressedMessage, PREFIX_BYTES, writePrefix } from '../grpc/framing.js';
-import { encodeStatusMessage, FrameReader, frame, GrpcError, parseTimeout, Status } from '../grpc/index.js';
-import { IMPLICIT_LEASE, STATUS_OF } from '../grpc/metadata.js';
-import { encodeInSlices, SLICE_BYTES } from '../proto/encode.js';
-import { decode, type MessageName } from '../proto/index.js';
-import type { Fields } from '../proto/schema.js';
-import type { Dispatcher, Route } from './dispatcher.js';
-import { Exchange, MAX_REQUEST_ITEMS, type Slices } from './exchange.js';
+import { ACCEPTED_ENCODINGS, decompress } from '../grpc/compression.ts';
+import { CompressedMessage, PREFIX_BYTES, writePrefix } from '../grpc/framing.ts';
+import { encodeStatusMessage, FrameReader, frame, GrpcError, parseTimeout, Status } from '../grpc/index.ts';
+import { IMPLICIT_LEASE, STATUS_OF } from '../grpc/metadata.ts';
+import { encodeInSlices, SLICE_BYTES } from '../proto/encode.ts';
+import { decode, type MessageName } from '../proto/index.ts';
+import type { Fields } from '../proto/schema.ts';
+import type { Dispatcher, Route } from './dispatcher.ts';
+import { Exchange, MAX_REQUEST_ITEMS, type Slices } from './exchange.ts';
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' };
 /** Every header costs time on both sides, and only a client that compresses must get this one (doc/compression.md). */

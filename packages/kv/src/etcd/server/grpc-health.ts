@@ -3,9 +3,9 @@
  * and a member without a leader is still SERVING, so that a liveness probe does not restart it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GrpcError, Status } from '../grpc/index.js';
-import { ENUMS } from '../proto/index.js';
-import type { Handlers, ServerContext } from './handlers.js';
+import { GrpcError, Status } from '../grpc/index.ts';
+import { ENUMS } from '../proto/index.ts';
+import type { Handlers, ServerContext } from './handlers.ts';
 
 const POLL_MS = 1000;
 

@@ -1,7 +1,7 @@
 /** The metrics of a server's calls, under the names and labels that etcd has. Calls through the gateway count too. */
 import * as shared from '@dsys/core/service/internal';
-import { Status } from '../grpc/index.js';
-import { grpcPathOf, METHODS, type MethodName } from '../proto/index.js';
+import { Status } from '../grpc/index.ts';
+import { grpcPathOf, METHODS, type MethodName } from '../proto/index.ts';
 
 const CALL_TYPES = { unary: 'unary', stream: 'server_stream', duplex: 'bidi_stream' };
 const LABELS = ['grpc_method', 'grpc_service', 'grpc_type'];

@@ -1,6 +1,6 @@
 /** The interface between the services and the two transports, gRPC and the JSON gateway. */
-import type { KvMember } from '../../driver/kv-member.js';
-import type { METHODS, MessageInit, MethodName, RequestOf, ResponseInitOf } from '../proto/index.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import type { METHODS, MessageInit, MethodName, RequestOf, ResponseInitOf } from '../proto/index.ts';
 
 /** The etcd version that the server reports. Clients choose URL paths and features by it. */
 export const ETCD_VERSION = '3.5.18';

@@ -1,9 +1,9 @@
 /** Routes every request that is not gRPC: the JSON gateway, and pages such as `/metrics`. */
 import { isFromWebPage } from '@dsys/core/operator';
-import type { Dispatcher } from './dispatcher.js';
-import { JSON_TYPE, serveGateway } from './gateway.js';
-import { ETCD_VERSION } from './handlers.js';
-import { type HttpPeer, respondWith } from './http-peer.js';
+import type { Dispatcher } from './dispatcher.ts';
+import { JSON_TYPE, serveGateway } from './gateway.ts';
+import { ETCD_VERSION } from './handlers.ts';
+import { type HttpPeer, respondWith } from './http-peer.ts';
 
 export const TEXT_TYPE = 'text/plain; charset=utf-8';
 /** etcd 3.5 also accepts the prefix of 3.3. */

@@ -9,7 +9,7 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { repairAuthority } from './hpack.js';
+import { repairAuthority } from './hpack.ts';
 
 // RFC 9113, sections 3.4, 4.1 and 6.
 const PREFACE_BYTES = 24;

@@ -1,7 +1,7 @@
-import { GrpcError, Status } from '../grpc/index.js';
-import { PartialMessage } from '../grpc/partial-message.js';
-import { ProtoError } from '../proto/index.js';
-import { MAX_DEPTH } from '../proto/schema.js';
+import { GrpcError, Status } from '../grpc/index.ts';
+import { PartialMessage } from '../grpc/partial-message.ts';
+import { ProtoError } from '../proto/index.ts';
+import { MAX_DEPTH } from '../proto/schema.ts';
 
 const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = [0x22, 0x5c, 0x7b, 0x7d, 0x5b, 0x5d];
 const isWhitespace = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09;

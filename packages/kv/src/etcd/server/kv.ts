@@ -1,12 +1,12 @@
 /** etcd's KV service. */
-import type { CallOptions } from '../../backend.js';
-import { isSingleKey } from '../../keys.js';
-import type { KvRequest, ResponseTo } from '../../model.js';
-import { isReadOnly, validate } from '../../store/validation.js';
-import type { Message } from '../proto/index.js';
-import type { BufferBudget } from './buffer-budget.js';
-import type { Call, Handlers, ServerContext } from './handlers.js';
-import { ReadQueue } from './read-queue.js';
+import type { CallOptions } from '../../backend.ts';
+import { isSingleKey } from '../../keys.ts';
+import type { KvRequest, ResponseTo } from '../../model.ts';
+import { isReadOnly, validate } from '../../store/validation.ts';
+import type { Message } from '../proto/index.ts';
+import type { BufferBudget } from './buffer-budget.ts';
+import type { Call, Handlers, ServerContext } from './handlers.ts';
+import { ReadQueue } from './read-queue.ts';
 import {
   deleteMessage,
   deleteRequestOf,
@@ -16,7 +16,7 @@ import {
   rangeRequestOf,
   txnMessage,
   txnRequestOf,
-} from './translate.js';
+} from './translate.ts';
 
 /** A range with a limit up to this one counts as a small read. */
 const SMALL_LIMIT = 16;

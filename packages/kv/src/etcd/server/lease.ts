@@ -1,6 +1,6 @@
 /** etcd's Lease service. */
-import type { CallOptions, GrantOptions } from '../../backend.js';
-import type { Call, Handlers, ServerContext } from './handlers.js';
+import type { CallOptions, GrantOptions } from '../../backend.ts';
+import type { Call, Handlers, ServerContext } from './handlers.ts';
 
 /** With its default election timeout, etcd raises a shorter time to live to this one. */
 const MIN_TTL_SECONDS = 2;

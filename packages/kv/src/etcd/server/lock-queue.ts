@@ -6,15 +6,15 @@
  * writes the key, and removes it only if no later call has written it. That suffices for the call that created the key.
  * Any other call also requires that an earlier contender still exists, which proves that the lock was not granted.
  */
-import type { Context } from '../../api/context.js';
-import { LeaseEnded } from '../../api/lease.js';
-import { Scope } from '../../api/scope.js';
-import { NO_BYTES } from '../../keys.js';
-import type { Comparison, PutRequest, PutResponse, TxnRequest, TxnResponse } from '../../model.js';
-import { contenderKey } from '../../recipes/layout.js';
-import type { Place } from '../../recipes/place.js';
-import { findPredecessor, untilFirst, untilLost } from '../../recipes/queue.js';
-import { etcdError, GrpcError, Status } from '../grpc/index.js';
+import type { Context } from '../../api/context.ts';
+import { LeaseEnded } from '../../api/lease.ts';
+import { Scope } from '../../api/scope.ts';
+import { NO_BYTES } from '../../keys.ts';
+import type { Comparison, PutRequest, PutResponse, TxnRequest, TxnResponse } from '../../model.ts';
+import { contenderKey } from '../../recipes/layout.ts';
+import type { Place } from '../../recipes/place.ts';
+import { findPredecessor, untilFirst, untilLost } from '../../recipes/queue.ts';
+import { etcdError, GrpcError, Status } from '../grpc/index.ts';
 
 /** The TTL of the lease that etcd grants to a call without one. A waiter also rechecks its place at this interval. */
 const DEFAULT_TTL_SECONDS = 60;

@@ -1,10 +1,10 @@
 /** etcd's Maintenance service. */
 import { createHash } from 'node:crypto';
-import { paddingAfter } from '../../driver/backup/backup-trailer.js';
-import { etcdError, GrpcError, Status } from '../grpc/index.js';
-import { ENUMS } from '../proto/index.js';
-import { optionsOf, rethrow } from './cluster.js';
-import { ETCD_VERSION, type Handlers, type ServerContext } from './handlers.js';
+import { paddingAfter } from '../../driver/backup/backup-trailer.ts';
+import { etcdError, GrpcError, Status } from '../grpc/index.ts';
+import { ENUMS } from '../proto/index.ts';
+import { optionsOf, rethrow } from './cluster.ts';
+import { ETCD_VERSION, type Handlers, type ServerContext } from './handlers.ts';
 
 const NOSPACE = ENUMS.AlarmType.indexOf('NOSPACE');
 /** Far below the 4 MiB that gRPC clients accept by default. */

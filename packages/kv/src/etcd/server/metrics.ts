@@ -2,9 +2,9 @@
  * The `/metrics` page, in Prometheus's text format. A metric has etcd's name only if it has the same meaning. The
  * selection follows the alerts and the dashboard that etcd publishes (etcd, contrib/mixin).
  */
-import type { Dispatcher } from './dispatcher.js';
-import { ETCD_VERSION } from './handlers.js';
-import type { Page } from './http.js';
+import type { Dispatcher } from './dispatcher.ts';
+import { ETCD_VERSION } from './handlers.ts';
+import type { Page } from './http.ts';
 
 /** etcd's names for metrics that the member defines. */
 const ALIASES = {

@@ -1,7 +1,7 @@
 /** The pages `/health`, `/livez` and `/readyz`, with etcd's checks and parameters (etcd, api/etcdhttp/health.go). */
-import type { KvMember } from '../../driver/kv-member.js';
-import { JSON_TYPE } from './gateway.js';
-import { type Page, TEXT_TYPE } from './http.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import { JSON_TYPE } from './gateway.ts';
+import { type Page, TEXT_TYPE } from './http.ts';
 
 /** Returns the problem, or ''. */
 type Check = () => string | Promise<string>;

@@ -1,6 +1,6 @@
-import { etcdError } from '../grpc/index.js';
-import type { BufferBudget } from './buffer-budget.js';
-import type { Call } from './handlers.js';
+import { etcdError } from '../grpc/index.ts';
+import type { BufferBudget } from './buffer-budget.ts';
+import type { Call } from './handlers.ts';
 
 /** Limits how many results are built at once. Their size is unknown until then, so it cannot be reserved. */
 export class ReadQueue {

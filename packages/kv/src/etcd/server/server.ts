@@ -1,26 +1,26 @@
 /** Assembles the server from its services and transports. */
 import { wrongType } from '@dsys/codec';
 import { isFromWebPage } from '@dsys/core/operator';
-import type { KvMember } from '../../driver/kv-member.js';
-import { authHandlers } from './auth.js';
-import { BufferBudget } from './buffer-budget.js';
-import { clusterHandlers, publishClientUrls } from './cluster.js';
-import { concurrencyHandlers } from './concurrency.js';
-import { monitorOf, withoutClientAuth } from './credentials.js';
-import { Dispatcher } from './dispatcher.js';
-import { serveGrpc } from './grpc-exchange.js';
-import { healthHandlers } from './grpc-health.js';
-import type { ServerContext } from './handlers.js';
-import { type Site, serveHttp, versionPage } from './http.js';
-import { http1Peer, http2Peer } from './http-peer.js';
-import { kvHandlers } from './kv.js';
-import { leaseHandlers } from './lease.js';
-import { ignoreError, Listener, type Protocols } from './listener.js';
-import { maintenanceHandlers } from './maintenance.js';
-import { metricsPage } from './metrics.js';
-import { type EtcdServerOptions, type EtcdServerTls, settingsOf } from './options.js';
-import { probePages } from './probes.js';
-import { watchHandlers } from './watch.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import { authHandlers } from './auth.ts';
+import { BufferBudget } from './buffer-budget.ts';
+import { clusterHandlers, publishClientUrls } from './cluster.ts';
+import { concurrencyHandlers } from './concurrency.ts';
+import { monitorOf, withoutClientAuth } from './credentials.ts';
+import { Dispatcher } from './dispatcher.ts';
+import { serveGrpc } from './grpc-exchange.ts';
+import { healthHandlers } from './grpc-health.ts';
+import type { ServerContext } from './handlers.ts';
+import { type Site, serveHttp, versionPage } from './http.ts';
+import { http1Peer, http2Peer } from './http-peer.ts';
+import { kvHandlers } from './kv.ts';
+import { leaseHandlers } from './lease.ts';
+import { ignoreError, Listener, type Protocols } from './listener.ts';
+import { maintenanceHandlers } from './maintenance.ts';
+import { metricsPage } from './metrics.ts';
+import { type EtcdServerOptions, type EtcdServerTls, settingsOf } from './options.ts';
+import { probePages } from './probes.ts';
+import { watchHandlers } from './watch.ts';
 
 /** A running server. */
 export interface EtcdServer {

@@ -1,8 +1,8 @@
-import type { KvMember } from '../../driver/kv-member.js';
-import type { StoreOptions } from '../../driver/options.js';
-import { openKv } from '../../index.js';
-import type { EtcdServerOptions } from './options.js';
-import { type EtcdServer, serveEtcd } from './server.js';
+import type { KvMember } from '../../driver/kv-member.ts';
+import type { StoreOptions } from '../../driver/options.ts';
+import { openKv } from '../../index.ts';
+import type { EtcdServerOptions } from './options.ts';
+import { type EtcdServer, serveEtcd } from './server.ts';
 
 /** Options of {@link startTestEtcd}. `listen` defaults to a free loopback port. */
 export interface TestEtcdOptions extends EtcdServerOptions, StoreOptions {}

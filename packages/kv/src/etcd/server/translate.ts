@@ -1,5 +1,5 @@
 /** Converts etcd's KV messages to the store's requests, and its responses back. */
-import { NO_BYTES } from '../../keys.js';
+import { NO_BYTES } from '../../keys.ts';
 import type {
   Change,
   Comparison,
@@ -14,9 +14,9 @@ import type {
   RangeResponse,
   TxnRequest,
   TxnResponse,
-} from '../../model.js';
-import { etcdError } from '../grpc/index.js';
-import type { Message, MessageInit } from '../proto/index.js';
+} from '../../model.ts';
+import { etcdError } from '../grpc/index.ts';
+import type { Message, MessageInit } from '../proto/index.ts';
 
 type Header = MessageInit<'ResponseHeader'>;
 

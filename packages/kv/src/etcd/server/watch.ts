@@ -5,16 +5,16 @@
  * client reads. If the store cancels a watch because of that, the watch is opened again where it stopped.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ChangeStream } from '../../backend.js';
-import { sizeOf as sizeOfChange } from '../../driver/watches/watcher.js';
-import { Compacted, WatchStalled } from '../../errors.js';
-import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../../keys.js';
-import type { Change, ChangeBatch, WatchRequest } from '../../model.js';
-import { DUPLICATE_WATCH_ID, EMPTY_WATCH_RANGE, etcdError } from '../grpc/index.js';
-import { type Message, type MessageInit, sizeOf } from '../proto/index.js';
-import type { Call, Handlers, Inbox, Outbox, ServerContext } from './handlers.js';
-import type { Limits } from './options.js';
-import { eventMessage } from './translate.js';
+import type { ChangeStream } from '../../backend.ts';
+import { sizeOf as sizeOfChange } from '../../driver/watches/watcher.ts';
+import { Compacted, WatchStalled } from '../../errors.ts';
+import { compareBytes, isOpenEnded, isSingleKey, ZERO_BYTE } from '../../keys.ts';
+import type { Change, ChangeBatch, WatchRequest } from '../../model.ts';
+import { DUPLICATE_WATCH_ID, EMPTY_WATCH_RANGE, etcdError } from '../grpc/index.ts';
+import { type Message, type MessageInit, sizeOf } from '../proto/index.ts';
+import type { Call, Handlers, Inbox, Outbox, ServerContext } from './handlers.ts';
+import type { Limits } from './options.ts';
+import { eventMessage } from './translate.ts';
 
 type WatchOutbox = Outbox<MessageInit<'WatchResponse'>>;
 

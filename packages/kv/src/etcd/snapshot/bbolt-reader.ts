@@ -3,7 +3,7 @@
  * work and the size of all items are linear in the size of the file, whatever its pointers say.
  */
 import type { Buffer } from 'node:buffer';
-import { compareBytes, NO_BYTES } from '../../keys.js';
+import { compareBytes, NO_BYTES } from '../../keys.ts';
 import {
   BRANCH,
   BUCKET_HEADER_BYTES,
@@ -18,7 +18,7 @@ import {
   PAGE_HEADER_BYTES,
   PAGE_TYPE,
   pageIdAt,
-} from './bbolt-format.js';
+} from './bbolt-format.ts';
 
 /** Returns a part of a file, which must have the size that its first meta page declares. */
 export type ReadAt = (position: number, length: number) => Buffer;

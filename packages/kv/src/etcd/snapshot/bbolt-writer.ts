@@ -1,6 +1,6 @@
 /** Writes a bbolt file sequentially. Each tree is built from its leaves up, so a page precedes its parent. */
 import { Buffer } from 'node:buffer';
-import { NO_BYTES } from '../../keys.js';
+import { NO_BYTES } from '../../keys.ts';
 import {
   BRANCH,
   BUCKET_FLAG,
@@ -15,7 +15,7 @@ import {
   PAGE,
   PAGE_HEADER_BYTES,
   PAGE_TYPE,
-} from './bbolt-format.js';
+} from './bbolt-format.ts';
 
 /** For each bucket, a function that returns its items in key order. It is called twice. */
 export type Buckets = Readonly<Record<string, () => Iterable<Item>>>;

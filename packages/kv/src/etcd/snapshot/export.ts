@@ -1,10 +1,10 @@
 /** Presents a store as the buckets of etcd's database. */
 import { Buffer } from 'node:buffer';
-import type { Store } from '../../store/store.js';
-import { NEVER } from '../../store/versions.js';
-import type { Item } from './bbolt-format.js';
-import type { Buckets } from './bbolt-writer.js';
-import { COMPACTION_KEYS, encodeKeyValue, encodeLease, encodeRevision } from './records.js';
+import type { Store } from '../../store/store.ts';
+import { NEVER } from '../../store/versions.ts';
+import type { Item } from './bbolt-format.ts';
+import type { Buckets } from './bbolt-writer.ts';
+import { COMPACTION_KEYS, encodeKeyValue, encodeLease, encodeRevision } from './records.ts';
 
 /** etcd fills these when it restores the snapshot or starts. */
 const EMPTY_BUCKETS = ['alarm', 'auth', 'authRoles', 'authUsers', 'cluster', 'members', 'members_removed'];

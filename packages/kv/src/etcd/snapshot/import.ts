@@ -4,15 +4,15 @@
  */
 import { Buffer } from 'node:buffer';
 import { WrongBackup } from '@dsys/raft';
-import type { KeyValue } from '../../model.js';
-import { Lease } from '../../store/leases.js';
-import { MAX_REQUEST_BYTES } from '../../store/request-codec.js';
-import type { Sliced } from '../../store/slices.js';
-import { Store } from '../../store/store.js';
-import { NO_SLOT } from '../../store/versions.js';
-import { type Item, malformed } from './bbolt-format.js';
-import type { BboltReader } from './bbolt-reader.js';
-import { COMPACTION_KEYS, decodeKeyValue, decodeLease, decodeRevision, isTombstone } from './records.js';
+import type { KeyValue } from '../../model.ts';
+import { Lease } from '../../store/leases.ts';
+import { MAX_REQUEST_BYTES } from '../../store/request-codec.ts';
+import type { Sliced } from '../../store/slices.ts';
+import { Store } from '../../store/store.ts';
+import { NO_SLOT } from '../../store/versions.ts';
+import { type Item, malformed } from './bbolt-format.ts';
+import type { BboltReader } from './bbolt-reader.ts';
+import { COMPACTION_KEYS, decodeKeyValue, decodeLease, decodeRevision, isTombstone } from './records.ts';
 
 /** The length up to which an error message shows a key. */
 const SHOWN_KEY_BYTES = 200;

@@ -11,10 +11,10 @@
  *     revision: the store's revision, u64 big-endian │ "_" │ position within the transaction, u64 big-endian
  */
 import { Buffer } from 'node:buffer';
-import type { KeyValue } from '../../model.js';
-import type { Lease } from '../../store/leases.js';
-import { decode, encode, type Message, type MessageName, ProtoError } from '../proto/index.js';
-import { type Item, malformed } from './bbolt-format.js';
+import type { KeyValue } from '../../model.ts';
+import type { Lease } from '../../store/leases.ts';
+import { decode, encode, type Message, type MessageName, ProtoError } from '../proto/index.ts';
+import { type Item, malformed } from './bbolt-format.ts';
 
 /** The keys of the `meta` bucket that hold a compaction's revision, in ascending order. */
 export const COMPACTION_KEYS: readonly string[] = ['finishedCompactRev', 'scheduledCompactRev'];

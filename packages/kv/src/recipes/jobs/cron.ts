@@ -2,13 +2,13 @@
 import { outOfRange, wrongType } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
 import { Cron } from 'croner';
-import { checkNames } from '../../api/arguments.js';
-import type { KvNamespace } from '../../api/namespace.js';
-import { fromEventBridge } from './eventbridge.js';
-import { startSchedule } from './schedule.js';
-import { JOB_NAMES, jobSettingsOf } from './settings.js';
-import { memoized, type Timetable } from './timetable.js';
-import type { CronOptions, Run, Schedule } from './types.js';
+import { checkNames } from '../../api/arguments.ts';
+import type { KvNamespace } from '../../api/namespace.ts';
+import { fromEventBridge } from './eventbridge.ts';
+import { startSchedule } from './schedule.ts';
+import { JOB_NAMES, jobSettingsOf } from './settings.ts';
+import { memoized, type Timetable } from './timetable.ts';
+import type { CronOptions, Run, Schedule } from './types.ts';
 
 const NEVER = Number.POSITIVE_INFINITY;
 const EXPECTED = 'a cron expression such as "0 3 * * *"';

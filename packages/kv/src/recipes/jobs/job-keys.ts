@@ -6,11 +6,11 @@
  * or etcd denies access to it, this instance falls back on the claim that it last saw.
  */
 import { assert } from '@dsys/codec';
-import { keyOf, textOf } from '../../api/bytes.js';
-import { type Context, isDenied, wallNow } from '../../api/context.js';
-import { LeaseEnded } from '../../api/lease.js';
-import { DEFAULT_PAGE_SIZE, pagesOf } from '../../api/scan.js';
-import type { CallOptions } from '../../backend.js';
+import { keyOf, textOf } from '../../api/bytes.ts';
+import { type Context, isDenied, wallNow } from '../../api/context.ts';
+import { LeaseEnded } from '../../api/lease.ts';
+import { DEFAULT_PAGE_SIZE, pagesOf } from '../../api/scan.ts';
+import type { CallOptions } from '../../backend.ts';
 import type {
   Comparison,
   KeyValue,
@@ -19,13 +19,13 @@ import type {
   RangeResponse,
   TxnRequest,
   TxnResponse,
-} from '../../model.js';
-import { firstDataKey, jobOverlap, type KeyOverlap } from '../key-overlap.js';
-import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.js';
-import { isQueued } from '../place.js';
-import type { Ticket } from '../queue.js';
-import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.js';
-import type { RunRecord } from './types.js';
+} from '../../model.ts';
+import { firstDataKey, jobOverlap, type KeyOverlap } from '../key-overlap.ts';
+import { CLAIM_COPIES, contenderKey, keyUnder, LAST_RUN, LAST_TICK, rangeUnder, SCHEDULE } from '../layout.ts';
+import { isQueued } from '../place.ts';
+import type { Ticket } from '../queue.ts';
+import { type Claim, claimIn, encodeRecord, runIn, type ScheduleRecord, scheduleIn } from './records.ts';
+import type { RunRecord } from './types.ts';
 
 /** A claim that is further in the future than this comes from a wrong clock. */
 export const MAX_SKEW_MS = 60_000;

@@ -2,8 +2,8 @@
  * The values of a job's keys. Each holds JSON with a format version. Releases 0.1 and 0.2 know only the claim, and throw on
  * any other version of it.
  */
-import { bytesOf, textOf } from '../../api/bytes.js';
-import type { RunRecord } from './types.js';
+import { bytesOf, textOf } from '../../api/bytes.ts';
+import type { RunRecord } from './types.ts';
 
 /** The latest tick that has started. Its time, unlike its number, stays comparable when the schedule changes. */
 export interface Claim {

@@ -1,14 +1,14 @@
 /** Starts and stops this instance's participation in a job. */
 import { outOfRange } from '@dsys/codec';
 import * as shared from '@dsys/core/service/internal';
-import { checkNames, integerOf } from '../../api/arguments.js';
-import type { Context } from '../../api/context.js';
-import { LeaseEnded } from '../../api/lease.js';
-import { Scope, wakeUnlessAborted } from '../../api/scope.js';
-import { Scheduler } from './scheduler.js';
-import { JOB_NAMES, type JobSettings, jobSettingsOf } from './settings.js';
-import { periodicTimetable } from './timetable.js';
-import type { EveryOptions, Run, Schedule } from './types.js';
+import { checkNames, integerOf } from '../../api/arguments.ts';
+import type { Context } from '../../api/context.ts';
+import { LeaseEnded } from '../../api/lease.ts';
+import { Scope, wakeUnlessAborted } from '../../api/scope.ts';
+import { Scheduler } from './scheduler.ts';
+import { JOB_NAMES, type JobSettings, jobSettingsOf } from './settings.ts';
+import { periodicTimetable } from './timetable.ts';
+import type { EveryOptions, Run, Schedule } from './types.ts';
 
 type Job = (run: Run) => unknown;
 

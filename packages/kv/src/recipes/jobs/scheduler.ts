@@ -11,14 +11,14 @@
  * `docs/decisions/0089-jobs-and-primitives.md` has the reasons.
  */
 import * as shared from '@dsys/core/service/internal';
-import { type Context, isFull, isOutage, retry, wallNow } from '../../api/context.js';
-import { Scope, wakeUnlessAborted } from '../../api/scope.js';
-import { LAST_TICK } from '../layout.js';
-import { contend, instanceOf, type Ticket } from '../queue.js';
-import { JobKeys, type JobState, MAX_SKEW_MS } from './job-keys.js';
-import type { JobSettings } from './settings.js';
-import { type RunResult, Supervisor } from './supervisor.js';
-import type { RunRecord } from './types.js';
+import { type Context, isFull, isOutage, retry, wallNow } from '../../api/context.ts';
+import { Scope, wakeUnlessAborted } from '../../api/scope.ts';
+import { LAST_TICK } from '../layout.ts';
+import { contend, instanceOf, type Ticket } from '../queue.ts';
+import { JobKeys, type JobState, MAX_SKEW_MS } from './job-keys.ts';
+import type { JobSettings } from './settings.ts';
+import { type RunResult, Supervisor } from './supervisor.ts';
+import type { RunRecord } from './types.ts';
 
 /** Timers do not follow the wall clock when it is set or the machine is suspended, so it is read again this often. */
 const MAX_SLEEP_MS = 10_000;

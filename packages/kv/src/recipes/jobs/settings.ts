@@ -1,12 +1,12 @@
 /** Validates the arguments of a job. */
 import { type OptionNames, outOfRange } from '@dsys/codec';
-import { checkFunction, flagOf, integerOf, positiveOf } from '../../api/arguments.js';
-import type { Context } from '../../api/context.js';
-import { TIMING_NAMES, type Timing, timingOf } from '../../api/lease.js';
-import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../background.js';
-import { checkName } from '../layout.js';
-import type { Timetable } from './timetable.js';
-import type { EveryOptions, Run } from './types.js';
+import { checkFunction, flagOf, integerOf, positiveOf } from '../../api/arguments.ts';
+import type { Context } from '../../api/context.ts';
+import { TIMING_NAMES, type Timing, timingOf } from '../../api/lease.ts';
+import { BACKGROUND_NAMES, type Reporter, reporterOf } from '../background.ts';
+import { checkName } from '../layout.ts';
+import type { Timetable } from './timetable.ts';
+import type { EveryOptions, Run } from './types.ts';
 
 export interface JobDefinition {
   readonly recipe: 'every' | 'cron';

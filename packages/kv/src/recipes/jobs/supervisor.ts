@@ -1,14 +1,14 @@
 /** Calls a job, enforces its run timeout, and reports its outcome to `onError`, the log and the metrics. */
 import { isError } from '@dsys/codec';
-import { type Context, wallNow } from '../../api/context.js';
-import { LeaseEnded } from '../../api/lease.js';
-import { Deferred, Scope, wakeUnlessAborted } from '../../api/scope.js';
-import { describeError, type LogFields } from '../background.js';
-import { ownershipOf } from '../lock.js';
-import type { Ticket } from '../queue.js';
-import { JobError } from './job-error.js';
-import type { JobSettings } from './settings.js';
-import type { RunOutcome, RunRecord } from './types.js';
+import { type Context, wallNow } from '../../api/context.ts';
+import { LeaseEnded } from '../../api/lease.ts';
+import { Deferred, Scope, wakeUnlessAborted } from '../../api/scope.ts';
+import { describeError, type LogFields } from '../background.ts';
+import { ownershipOf } from '../lock.ts';
+import type { Ticket } from '../queue.ts';
+import { JobError } from './job-error.ts';
+import type { JobSettings } from './settings.ts';
+import type { RunOutcome, RunRecord } from './types.ts';
 
 /** A job with a short period may overrun it routinely. */
 const MIN_OVERDUE_MS = 10_000;

@@ -1,7 +1,7 @@
 /** The public types of scheduled jobs. A *tick* is a time at which a job is due, and a *run* is one attempt at a tick. */
-import type { LeaseTiming } from '../../api/lease.js';
-import type { BackgroundOptions } from '../background.js';
-import type { Ownership } from '../lock.js';
+import type { LeaseTiming } from '../../api/lease.ts';
+import type { BackgroundOptions } from '../background.ts';
+import type { Ownership } from '../lock.ts';
 
 /**
  * Options of {@link Kv.every} and {@link cron}.

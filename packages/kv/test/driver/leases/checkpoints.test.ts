@@ -2,12 +2,12 @@
 import { ManualClock } from '@dsys/core/driver';
 import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
-import { LeaseTimers } from '../../../src/driver/leases/lease-timers.js';
-import { type Command, decodeCommand, decodeResults, encodeCommand } from '../../../src/store/commands.js';
-import { Lease } from '../../../src/store/leases.js';
-import { writeSnapshot } from '../../../src/store/snapshot.js';
-import { Machine, snapshotOf } from '../../store/harness.js';
-import { track } from '../../virtual-cluster.js';
+import { LeaseTimers } from '../../../src/driver/leases/lease-timers.ts';
+import { type Command, decodeCommand, decodeResults, encodeCommand } from '../../../src/store/commands.ts';
+import { Lease } from '../../../src/store/leases.ts';
+import { writeSnapshot } from '../../../src/store/snapshot.ts';
+import { Machine, snapshotOf } from '../../store/harness.ts';
+import { track } from '../../virtual-cluster.ts';
 
 const grant = (id: bigint, ttlSeconds: number) => ({ type: 'grant', id, ttlSeconds, quotaBytes: 2 ** 40 }) as const;
 const checkpoint = (sequence: number, idleMs: number, grantIndex = 1) =>

@@ -1,6 +1,6 @@
 /** Long leases and many leases on a three-member cluster, in virtual time. */
 import { expect, test } from 'vitest';
-import { virtualCluster } from '../../virtual-cluster.js';
+import { virtualCluster } from '../../virtual-cluster.ts';
 
 const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000];
 

@@ -5,9 +5,9 @@ import { restoreCluster } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
-import type { KvMember } from '../../../src/index.js';
-import { openKvIn, type TestKvClusterOptions } from '../../../src/testing/index.js';
-import { virtualCluster } from '../../virtual-cluster.js';
+import type { KvMember } from '../../../src/index.ts';
+import { openKvIn, type TestKvClusterOptions } from '../../../src/testing/index.ts';
+import { virtualCluster } from '../../virtual-cluster.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 

@@ -1,6 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { RenewalWindow } from '../../../src/driver/leases/renewal-window.js';
+import { RenewalWindow } from '../../../src/driver/leases/renewal-window.ts';
 
 function setUp() {
   // These waits never time out.

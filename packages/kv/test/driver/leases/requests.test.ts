@@ -3,9 +3,9 @@ import { ManualClock } from '@dsys/core/driver';
 import * as shared from '@dsys/core/service/internal';
 import { memoryNetwork, multiplex } from '@dsys/transport';
 import { describe, expect, test, vi } from 'vitest';
-import { LeaseRequests } from '../../../src/driver/leases/lease-requests.js';
-import type { LeaseAnswer } from '../../../src/driver/leases/lease-timers.js';
-import { track, virtualCluster } from '../../virtual-cluster.js';
+import { LeaseRequests } from '../../../src/driver/leases/lease-requests.ts';
+import type { LeaseAnswer } from '../../../src/driver/leases/lease-timers.ts';
+import { track, virtualCluster } from '../../virtual-cluster.ts';
 
 const ALIVE = { type: 'alive', ttlSeconds: 9, remainingSeconds: 9 } as const;
 

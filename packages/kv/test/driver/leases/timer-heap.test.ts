@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { TimerHeap } from '../../../src/driver/leases/timer-heap.js';
+import { TimerHeap } from '../../../src/driver/leases/timer-heap.ts';
 
 test('the heap returns exactly the due timers after any additions, changes and removals', async () => {
   const step = fc.tuple(fc.constantFrom('add', 'add', 'change', 'remove'), fc.nat(), fc.nat(30));

@@ -1,7 +1,7 @@
 import { ManualClock } from '@dsys/core/driver';
 import { expect, test } from 'vitest';
-import { LeaseTimers } from '../../../src/driver/leases/lease-timers.js';
-import { Machine } from '../../store/harness.js';
+import { LeaseTimers } from '../../../src/driver/leases/lease-timers.ts';
+import { Machine } from '../../store/harness.ts';
 
 /** A leader in term 1, without checkpoints, with one lease, whose timer has started. Its expiries stay in `proposed`. */
 async function setUp(ttlSeconds = 2) {

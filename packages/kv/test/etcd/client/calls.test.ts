@@ -2,8 +2,8 @@ import { constants } from 'node:http2';
 import { inspect } from 'node:util';
 import { freePort } from '@dsys/machine-kit/ports';
 import { describe, expect, test } from 'vitest';
-import { connectKv } from '../../../src/etcd-client.js';
-import { connectTo, type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.js';
+import { connectKv } from '../../../src/etcd-client.ts';
+import { connectTo, type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.ts';
 
 type AnyCall = ScriptedCall<'Put'> | ScriptedCall<'Range'>;
 const succeed = (call: AnyCall) => call.reply({ header: { revision: 7 } });

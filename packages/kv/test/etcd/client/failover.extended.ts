@@ -4,8 +4,8 @@ import { connect, createServer, type Socket } from 'node:net';
 import { describeWith, ETCD } from '@dsys/machine-kit';
 import { portOf } from '@dsys/machine-kit/ports';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { type Etcd, startEtcdCluster } from '../processes.js';
-import { connectTo, timesOutWith, until } from '../scripted-etcd.js';
+import { type Etcd, startEtcdCluster } from '../processes.ts';
+import { connectTo, timesOutWith, until } from '../scripted-etcd.ts';
 
 /** A proxy that can turn into a black hole: it keeps connections open, accepts new ones, and forwards nothing. */
 async function proxyTo({ port }: Etcd) {

@@ -1,9 +1,9 @@
 /** A client whose process is frozen, while a load balancer may forget its connection. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test } from 'vitest';
-import { Connection } from '../../../src/etcd/client/connection.js';
-import { clientSettingsOf } from '../../../src/etcd/client/options.js';
-import { scriptedEtcd } from '../scripted-etcd.js';
+import { Connection } from '../../../src/etcd/client/connection.ts';
+import { clientSettingsOf } from '../../../src/etcd/client/options.ts';
+import { scriptedEtcd } from '../scripted-etcd.ts';
 
 async function connectionWithCall() {
   const { url } = await scriptedEtcd({});

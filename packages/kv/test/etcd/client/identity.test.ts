@@ -1,6 +1,6 @@
 /** Which cluster a client uses when its endpoints report different ones. */
 import { expect, test } from 'vitest';
-import { connectTo, scriptedEtcd, until } from '../scripted-etcd.js';
+import { connectTo, scriptedEtcd, until } from '../scripted-etcd.ts';
 
 const OLD = { cluster_id: 1n, revision: 50 };
 const EMPTY = { cluster_id: 2n, revision: 1 };

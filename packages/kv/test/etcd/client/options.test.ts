@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseEndpoints } from '../../../src/etcd/client/endpoints.js';
-import { clientSettingsOf } from '../../../src/etcd/client/options.js';
+import { parseEndpoints } from '../../../src/etcd/client/endpoints.ts';
+import { clientSettingsOf } from '../../../src/etcd/client/options.ts';
 
 describe('endpoints', () => {
   test.each([

@@ -9,8 +9,8 @@ import { promisify } from 'node:util';
 import { describeWith, ETCD, ETCDCTL, newFolder, pathOf } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { type Etcd, etcdctl, spawnEtcdctl, startEtcd } from '../processes.js';
-import { connectTo, until } from '../scripted-etcd.js';
+import { type Etcd, etcdctl, spawnEtcdctl, startEtcd } from '../processes.ts';
+import { connectTo, until } from '../scripted-etcd.ts';
 
 describeWith([ETCD, ETCDCTL], 'the client with a real etcd', () => {
   let etcd: Etcd;

@@ -1,11 +1,11 @@
 /** The renewals of a client, against scripted servers, on a clock that the test advances. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Caller, READ } from '../../../src/etcd/client/caller.js';
-import { Failure } from '../../../src/etcd/client/failure.js';
-import { clientSettingsOf } from '../../../src/etcd/client/options.js';
-import { Renewals } from '../../../src/etcd/client/renewals.js';
-import { type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.js';
+import { Caller, READ } from '../../../src/etcd/client/caller.ts';
+import { Failure } from '../../../src/etcd/client/failure.ts';
+import { clientSettingsOf } from '../../../src/etcd/client/options.ts';
+import { Renewals } from '../../../src/etcd/client/renewals.ts';
+import { type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.ts';
 
 /** Starts a server that answers at once, or when the test says so. */
 async function server(answers: boolean) {

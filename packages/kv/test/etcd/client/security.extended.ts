@@ -1,8 +1,8 @@
 /** TLS and etcd's users, against a real etcd. */
 import { Authority, describeWith, ETCD, ETCDCTL, OPENSSL } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Etcd, etcdctl, startEtcd } from '../processes.js';
-import { connectTo, timesOutWith } from '../scripted-etcd.js';
+import { type Etcd, etcdctl, startEtcd } from '../processes.ts';
+import { connectTo, timesOutWith } from '../scripted-etcd.ts';
 
 describeWith([ETCD, OPENSSL], 'TLS', () => {
   let authority: Authority;

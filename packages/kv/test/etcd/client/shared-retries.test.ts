@@ -1,10 +1,10 @@
 /** The retries that a client's calls share, with scripted attempts, on a clock that the test advances. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test } from 'vitest';
-import { Caller, READ, WRITE } from '../../../src/etcd/client/caller.js';
-import { failureOfStatus } from '../../../src/etcd/client/failure.js';
-import { clientSettingsOf } from '../../../src/etcd/client/options.js';
-import { scriptedEtcd } from '../scripted-etcd.js';
+import { Caller, READ, WRITE } from '../../../src/etcd/client/caller.ts';
+import { failureOfStatus } from '../../../src/etcd/client/failure.ts';
+import { clientSettingsOf } from '../../../src/etcd/client/options.ts';
+import { scriptedEtcd } from '../scripted-etcd.ts';
 
 async function setUp() {
   const clock = new ManualClock();

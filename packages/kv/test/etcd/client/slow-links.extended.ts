@@ -6,11 +6,11 @@ import { ManualClock } from '@dsys/core/driver';
 import { portOf } from '@dsys/machine-kit/ports';
 import { mbits } from '@dsys/scenario-kit/narrow-links';
 import { expect, onTestFinished, test } from 'vitest';
-import { Caller } from '../../../src/etcd/client/caller.js';
-import { EtcdClient } from '../../../src/etcd/client/etcd-client.js';
-import { clientSettingsOf } from '../../../src/etcd/client/options.js';
-import { startTestEtcd } from '../../../src/etcd-server.js';
-import { scriptedEtcd } from '../scripted-etcd.js';
+import { Caller } from '../../../src/etcd/client/caller.ts';
+import { EtcdClient } from '../../../src/etcd/client/etcd-client.ts';
+import { clientSettingsOf } from '../../../src/etcd/client/options.ts';
+import { startTestEtcd } from '../../../src/etcd-server.ts';
+import { scriptedEtcd } from '../scripted-etcd.ts';
 
 const PACKET_BYTES = 4_096;
 /** The limit also covers the key. */

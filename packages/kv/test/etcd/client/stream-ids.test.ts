@@ -1,11 +1,11 @@
 /** Leases and locks of a client that changes its connection, because the HTTP/2 stream IDs run out. */
 import { ManualClock } from '@dsys/core/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Kv } from '../../../src/api/index.js';
-import { Connection } from '../../../src/etcd/client/connection.js';
-import { startTestEtcd } from '../../../src/etcd-server.js';
-import { borrow } from '../../backends.js';
-import { connectTo, until } from '../scripted-etcd.js';
+import { Kv } from '../../../src/api/index.ts';
+import { Connection } from '../../../src/etcd/client/connection.ts';
+import { startTestEtcd } from '../../../src/etcd-server.ts';
+import { borrow } from '../../backends.ts';
+import { connectTo, until } from '../scripted-etcd.ts';
 
 const ttlSeconds = 600;
 

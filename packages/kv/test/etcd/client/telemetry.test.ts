@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../../src/etcd-client.js';
-import { startTestEtcd } from '../../../src/etcd-server.js';
+import { connectKv } from '../../../src/etcd-client.ts';
+import { startTestEtcd } from '../../../src/etcd-server.ts';
 
 test("a client passes a job's error to its logger, and counts the run", async () => {
   const etcd = await startTestEtcd();

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { ChangeStream } from '../../../src/backend.js';
-import * as caller from '../../../src/etcd/client/caller.js';
-import { Connection } from '../../../src/etcd/client/connection.js';
-import { MAX_QUEUE_BYTES } from '../../../src/etcd/client/watch.js';
-import type { MessageInit } from '../../../src/etcd/proto/index.js';
-import { connectTo, type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.js';
+import type { ChangeStream } from '../../../src/backend.ts';
+import * as caller from '../../../src/etcd/client/caller.ts';
+import { Connection } from '../../../src/etcd/client/connection.ts';
+import { MAX_QUEUE_BYTES } from '../../../src/etcd/client/watch.ts';
+import type { MessageInit } from '../../../src/etcd/proto/index.ts';
+import { connectTo, type ScriptedCall, scriptedEtcd, until } from '../scripted-etcd.ts';
 
 const key = Uint8Array.of(1);
 const eventsAt = (revisions: number[], value = key) =>

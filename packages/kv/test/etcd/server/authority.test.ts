@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameFilter } from '../../../src/etcd/server/http2-handshake.js';
-import { ALL, bytes, eventually, serve } from './harness.js';
+import { FrameFilter } from '../../../src/etcd/server/http2-handshake.ts';
+import { ALL, bytes, eventually, serve } from './harness.ts';
 
 const key = bytes('a');
 

@@ -2,10 +2,10 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, onTestFinished, test } from 'vitest';
-import { frame } from '../../../src/etcd/grpc/index.js';
-import { serveEtcd } from '../../../src/etcd-server.js';
-import { testKvCluster } from '../../../src/testing/index.js';
-import { ALL, bytes, clientOf, eventually, serve } from './harness.js';
+import { frame } from '../../../src/etcd/grpc/index.ts';
+import { serveEtcd } from '../../../src/etcd-server.ts';
+import { testKvCluster } from '../../../src/testing/index.ts';
+import { ALL, bytes, clientOf, eventually, serve } from './harness.ts';
 
 const MIB = 2 ** 20;
 const key = bytes('a');

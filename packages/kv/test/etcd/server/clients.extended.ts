@@ -6,8 +6,8 @@ import { promisify } from 'node:util';
 import { Authority, describeWith, ETCDCTL, OPENSSL, pathOf, testWith } from '@dsys/machine-kit';
 import { Etcd3, EtcdLeaseInvalidError, EtcdLockFailedError } from 'etcd3';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startTestEtcd } from '../../../src/etcd-server.js';
-import { eventually } from './harness.js';
+import { startTestEtcd } from '../../../src/etcd-server.ts';
+import { eventually } from './harness.ts';
 
 async function start(options = {}) {
   const server = await startTestEtcd(options);

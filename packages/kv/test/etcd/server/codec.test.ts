@@ -13,14 +13,14 @@ import {
   parseTimeout,
   toGrpcError,
   toKvError,
-} from '../../../src/etcd/grpc/index.js';
-import { encodeInSlices } from '../../../src/etcd/proto/encode.js';
-import { decode, encode, grpcPathOf, METHODS, ProtoError, sizeOf } from '../../../src/etcd/proto/index.js';
-import { fromJson, toJsonSlices } from '../../../src/etcd/proto/json.js';
-import { MESSAGES } from '../../../src/etcd/proto/messages.js';
-import { schemaOf } from '../../../src/etcd/proto/schema.js';
-import { JsonReader } from '../../../src/etcd/server/json-reader.js';
-import { bytes, text } from './harness.js';
+} from '../../../src/etcd/grpc/index.ts';
+import { encodeInSlices } from '../../../src/etcd/proto/encode.ts';
+import { decode, encode, grpcPathOf, METHODS, ProtoError, sizeOf } from '../../../src/etcd/proto/index.ts';
+import { fromJson, toJsonSlices } from '../../../src/etcd/proto/json.ts';
+import { MESSAGES } from '../../../src/etcd/proto/messages.ts';
+import { schemaOf } from '../../../src/etcd/proto/schema.ts';
+import { JsonReader } from '../../../src/etcd/server/json-reader.ts';
+import { bytes, text } from './harness.ts';
 
 const seed = Number(process.env['DSYS_SEED'] ?? 1);
 const scale = Number(process.env['DSYS_SCALE'] ?? 1);

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { frame } from '../../../src/etcd/grpc/index.js';
-import { encode } from '../../../src/etcd/proto/index.js';
-import { bytes, serve } from './harness.js';
+import { frame } from '../../../src/etcd/grpc/index.ts';
+import { encode } from '../../../src/etcd/proto/index.ts';
+import { bytes, serve } from './harness.ts';
 
 const GZIP = { 'grpc-encoding': 'gzip' };
 

@@ -1,8 +1,8 @@
 /** etcd's Lock and Election services. */
 import { describe, expect, test } from 'vitest';
-import { LockQueue } from '../../../src/etcd/server/lock-queue.js';
-import { track, virtualCluster } from '../../virtual-cluster.js';
-import { bytes, eventually, serve, text } from './harness.js';
+import { LockQueue } from '../../../src/etcd/server/lock-queue.ts';
+import { track, virtualCluster } from '../../virtual-cluster.ts';
+import { bytes, eventually, serve, text } from './harness.ts';
 
 const name = bytes('l');
 

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { frame } from '../../../src/etcd/grpc/index.js';
-import { ALL, bytes, eventually, serve, text } from './harness.js';
+import { frame } from '../../../src/etcd/grpc/index.ts';
+import { ALL, bytes, eventually, serve, text } from './harness.ts';
 
 const key = bytes('a');
 const etcd = (code: number, message: string) => ({ code, message: `etcdserver: ${message}` });

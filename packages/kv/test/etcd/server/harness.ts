@@ -2,9 +2,9 @@
 import { connect, constants, type OutgoingHttpHeaders } from 'node:http2';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
-import { decodeStatusMessage, FrameReader, frame } from '../../../src/etcd/grpc/index.js';
-import { decode, grpcPathOf, METHODS, type MethodName, type RequestInitOf } from '../../../src/etcd/proto/index.js';
-import { startTestEtcd, type TestEtcdOptions } from '../../../src/etcd-server.js';
+import { decodeStatusMessage, FrameReader, frame } from '../../../src/etcd/grpc/index.ts';
+import { decode, grpcPathOf, METHODS, type MethodName, type RequestInitOf } from '../../../src/etcd/proto/index.ts';
+import { startTestEtcd, type TestEtcdOptions } from '../../../src/etcd-server.ts';
 
 export const bytes = (text: string) => new TextEncoder().encode(text);
 export const text = (data: Uint8Array) => new TextDecoder().decode(data);

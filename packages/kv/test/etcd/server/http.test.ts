@@ -7,9 +7,9 @@ import { createInterface } from 'node:readline';
 import { text as readText } from 'node:stream/consumers';
 import { Authority, OPENSSL, testWith } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { settingsOf } from '../../../src/etcd/server/options.js';
-import { serveEtcd, startTestEtcd } from '../../../src/etcd-server.js';
-import { bytes, eventually, serve } from './harness.js';
+import { settingsOf } from '../../../src/etcd/server/options.ts';
+import { serveEtcd, startTestEtcd } from '../../../src/etcd-server.ts';
+import { bytes, eventually, serve } from './harness.ts';
 
 async function send(url: string, body?: string, options = {}) {
   const request = (url.startsWith('https') ? httpsRequest : httpRequest)(url, {

@@ -3,8 +3,8 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { APISERVER, OPENSSL, startApiServer, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
-import { serveEtcd } from '../../../src/etcd-server.js';
-import { testKvCluster } from '../../../src/testing/index.js';
+import { serveEtcd } from '../../../src/etcd-server.ts';
+import { testKvCluster } from '../../../src/testing/index.ts';
 
 const MAPS = '/api/v1/namespaces/default/configmaps';
 const POLLING = { timeout: 300_000, interval: 500 };

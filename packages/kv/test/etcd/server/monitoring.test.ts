@@ -5,10 +5,10 @@ import { get as httpsGet } from 'node:https';
 import { Authority, newFolder, OPENSSL, testWith } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { settingsOf } from '../../../src/etcd/server/options.js';
-import { serveEtcd, startTestEtcd } from '../../../src/etcd-server.js';
-import { openKv } from '../../../src/index.js';
-import { bytes, clientOf, eventually, serve } from './harness.js';
+import { settingsOf } from '../../../src/etcd/server/options.ts';
+import { serveEtcd, startTestEtcd } from '../../../src/etcd-server.ts';
+import { openKv } from '../../../src/index.ts';
+import { bytes, clientOf, eventually, serve } from './harness.ts';
 
 const GUIDE = new URL('../../../../../apps/docs/guide/etcd-compatibility.md', import.meta.url);
 

@@ -1,8 +1,8 @@
 /** The Cluster and Maintenance services of one member. `apps/cli` tests them with etcdctl and several processes. */
 import { createHash } from 'node:crypto';
 import { expect, onTestFinished, test } from 'vitest';
-import { connectKv } from '../../../src/etcd-client.js';
-import { startTestEtcd } from '../../../src/etcd-server.js';
+import { connectKv } from '../../../src/etcd-client.ts';
+import { startTestEtcd } from '../../../src/etcd-server.ts';
 
 async function start(options: Parameters<typeof startTestEtcd>[0] = {}) {
   const etcd = await startTestEtcd(options);

@@ -1,8 +1,8 @@
 /** Overload over etcd's API. */
 import { NotApplied } from '@dsys/core/service';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { connectKv } from '../../../src/etcd-client.js';
-import { bytes, clientOf, eventually, serve } from './harness.js';
+import { connectKv } from '../../../src/etcd-client.ts';
+import { bytes, clientOf, eventually, serve } from './harness.ts';
 
 const TOO_MANY = { message: 'etcdserver: too many requests' };
 

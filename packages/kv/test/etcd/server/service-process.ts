@@ -1,8 +1,8 @@
 /** Serves a store at the given address in two workers of `node:cluster`, and prints the outcome of each. */
 import cluster from 'node:cluster';
 import { once } from 'node:events';
-import { serveEtcd } from '../../../src/etcd-server.js';
-import { openKv } from '../../../src/index.js';
+import { serveEtcd } from '../../../src/etcd-server.ts';
+import { openKv } from '../../../src/index.ts';
 
 if (cluster.isPrimary) {
   for (let i = 0; i < 2; i++) {

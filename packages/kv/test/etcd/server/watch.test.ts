@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { ALL, bytes, eventually, serve, text } from './harness.js';
+import { ALL, bytes, eventually, serve, text } from './harness.ts';
 
 const key = bytes('a');
 

@@ -1,5 +1,5 @@
 /** Limits of format version 1. Every size is in bytes and is checked before allocation. */
-import { MAX_VALUE_BYTES } from '../../codec/limits.js';
+import { MAX_VALUE_BYTES } from '../../codec/limits.ts';
 
 /** The format version of this release's messages and records. */
 export const VERSION = 1;

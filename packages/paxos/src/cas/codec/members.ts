@@ -2,8 +2,8 @@
 import { ByteReader, ByteWriter, isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import type { CasMember, CasMembers } from '../members.js';
+import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.ts';
+import type { CasMember, CasMembers } from '../members.ts';
 
 const MAX_ADDRESS_BYTES = 255;
 

@@ -18,12 +18,12 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import type { CheckedGroup } from '../group.js';
-import { bytesOf, type CasMessage, type CasPart } from '../message.js';
-import { MAX_CLUSTER_BYTES, MAX_KEY_BYTES, MAX_PARTS, VERSION } from './limits.js';
-import { MEMBERS } from './members.js';
-import { VOTE } from './votes.js';
+import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.ts';
+import type { CheckedGroup } from '../group.ts';
+import { bytesOf, type CasMessage, type CasPart } from '../message.ts';
+import { MAX_CLUSTER_BYTES, MAX_KEY_BYTES, MAX_PARTS, VERSION } from './limits.ts';
+import { MEMBERS } from './members.ts';
+import { VOTE } from './votes.ts';
 
 type ClusterIdentity = Pick<CheckedGroup, 'cluster' | 'mark'>;
 

@@ -6,11 +6,11 @@
 import { decodeOfKind, readList, writeList, writerPool, writeU8 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import type { CasRecord } from '../record.js';
-import { MAX_KEY_BYTES, MAX_RECORDS, VERSION } from './limits.js';
-import { MEMBERS } from './members.js';
-import { VOTE } from './votes.js';
+import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.ts';
+import type { CasRecord } from '../record.ts';
+import { MAX_KEY_BYTES, MAX_RECORDS, VERSION } from './limits.ts';
+import { MEMBERS } from './members.ts';
+import { VOTE } from './votes.ts';
 
 const KEY = f.string(MAX_KEY_BYTES);
 

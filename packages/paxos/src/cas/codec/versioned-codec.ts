@@ -1,10 +1,10 @@
 import type { Codec } from '@dsys/core/format';
-import type { CheckedGroup } from '../group.js';
-import type { CasMessage } from '../message.js';
-import type { CasRecord } from '../record.js';
-import { VERSION } from './limits.js';
-import { decodeMessage, encodeMessage } from './messages.js';
-import { decodeRecords, encodeRecords } from './records.js';
+import type { CheckedGroup } from '../group.ts';
+import type { CasMessage } from '../message.ts';
+import type { CasRecord } from '../record.ts';
+import { VERSION } from './limits.ts';
+import { decodeMessage, encodeMessage } from './messages.ts';
+import { decodeRecords, encodeRecords } from './records.ts';
 
 export type CasCodec = Codec<CheckedGroup, CasMessage, CasRecord, readonly CasRecord[]>;
 

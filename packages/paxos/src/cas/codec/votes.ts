@@ -10,10 +10,10 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { compareBallots } from '../../ballot.js';
-import { REGULAR_BALLOT as BALLOT, writeBallot } from '../../codec/ballot.js';
-import { MAX_VALUE_BYTES } from '../../codec/limits.js';
-import { type CasVote, MAX_RUNS, NO_RUNS, type Run } from '../vote.js';
+import { compareBallots } from '../../ballot.ts';
+import { REGULAR_BALLOT as BALLOT, writeBallot } from '../../codec/ballot.ts';
+import { MAX_VALUE_BYTES } from '../../codec/limits.ts';
+import { type CasVote, MAX_RUNS, NO_RUNS, type Run } from '../vote.ts';
 
 const VALUE = f.nullable(f.ownedBytes(MAX_VALUE_BYTES));
 

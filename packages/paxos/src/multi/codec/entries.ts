@@ -22,11 +22,11 @@ import {
   writeVarint,
   writeZigzag,
 } from '@dsys/codec';
-import { type Ballot, compareBallots } from '../../ballot.js';
-import { REGULAR_BALLOT, writeBallot } from '../../codec/ballot.js';
-import type { SlotEntry } from '../replication/entry.js';
-import { MAX_ENTRY_BYTES, MAX_SLOTS } from './limits.js';
-import { decodeChange } from './members.js';
+import { type Ballot, compareBallots } from '../../ballot.ts';
+import { REGULAR_BALLOT, writeBallot } from '../../codec/ballot.ts';
+import type { SlotEntry } from '../replication/entry.ts';
+import { MAX_ENTRY_BYTES, MAX_SLOTS } from './limits.ts';
+import { decodeChange } from './members.ts';
 
 const LIMITS: ListLimits = { maxCount: MAX_SLOTS, minItemBytes: 2 };
 const KINDS = ['command', 'noop', 'command', 'noop', 'members', 'members'] as const;

@@ -17,7 +17,7 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import type { QuorumSystem } from '../../quorums.js';
+import type { QuorumSystem } from '../../quorums.ts';
 import {
   type ConfigurationEpoch,
   checkMembers,
@@ -25,7 +25,7 @@ import {
   type LogMembers,
   MAX_ADDRESS_BYTES,
   MAX_MEMBERS,
-} from '../membership/configuration.js';
+} from '../membership/configuration.ts';
 
 /** Enough for listed quorums with 4,000 node IDs. */
 const MAX_QUORUM_BYTES = 2 << 20;

@@ -15,14 +15,14 @@ import {
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { REGULAR_BALLOT as BALLOT, writeBallot } from '../../codec/ballot.js';
-import type { Group } from '../membership/group.js';
-import type { Accept, LogMessage, MessageHead } from '../message.js';
-import type { SlotEntry } from '../replication/entry.js';
-import { readEntries, writeEntries } from './entries.js';
-import { MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_SLOTS, VERSION } from './limits.js';
-import { MEMBERS } from './members.js';
-import { SNAPSHOT } from './snapshot.js';
+import { REGULAR_BALLOT as BALLOT, writeBallot } from '../../codec/ballot.ts';
+import type { Group } from '../membership/group.ts';
+import type { Accept, LogMessage, MessageHead } from '../message.ts';
+import type { SlotEntry } from '../replication/entry.ts';
+import { readEntries, writeEntries } from './entries.ts';
+import { MAX_CLUSTER_BYTES, MAX_ENTRY_BYTES, MAX_SLOTS, VERSION } from './limits.ts';
+import { MEMBERS } from './members.ts';
+import { SNAPSHOT } from './snapshot.ts';
 
 type ClusterIdentity = Pick<Group, 'cluster'>;
 

@@ -7,14 +7,14 @@
 import { assert, type ByteReader, type ByteWriter, readVarint, writeVarint } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.js';
-import { maxSinceOf } from '../membership/disk-generation.js';
-import type { SlotEntry } from '../replication/entry.js';
-import type { LogRecord } from '../storage/record.js';
-import { readEntries, writeEntries } from './entries.js';
-import { MAX_SLOTS, VERSION } from './limits.js';
-import { MEMBERS } from './members.js';
-import { SNAPSHOT } from './snapshot.js';
+import { REGULAR_BALLOT as BALLOT } from '../../codec/ballot.ts';
+import { maxSinceOf } from '../membership/disk-generation.ts';
+import type { SlotEntry } from '../replication/entry.ts';
+import type { LogRecord } from '../storage/record.ts';
+import { readEntries, writeEntries } from './entries.ts';
+import { MAX_SLOTS, VERSION } from './limits.ts';
+import { MEMBERS } from './members.ts';
+import { SNAPSHOT } from './snapshot.ts';
 
 /** Maximum size of a record with more than one vote. */
 export const RECORD_BYTES: number = 256 * 1024;

@@ -1,9 +1,9 @@
 /** Encoding of snapshot metadata, used in the snapshot record and in every chunk. */
 import * as f from '@dsys/codec/schema';
 import { snapshotNameField } from '@dsys/core/format';
-import type { LogSnapshot } from '../replication/entry.js';
-import { MAX_NAME_BYTES } from './limits.js';
-import { EPOCHS } from './members.js';
+import type { LogSnapshot } from '../replication/entry.ts';
+import { MAX_NAME_BYTES } from './limits.ts';
+import { EPOCHS } from './members.ts';
 
 /** Multi-Paxos slots have no term, so all snapshots use this constant. */
 export const TERM = 1;

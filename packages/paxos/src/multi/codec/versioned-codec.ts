@@ -1,10 +1,10 @@
 import type { Codec } from '@dsys/core/format';
-import type { Group } from '../membership/group.js';
-import type { LogMessage } from '../message.js';
-import type { LogRecord } from '../storage/record.js';
-import { VERSION } from './limits.js';
-import { decodeMessage, encodeMessage } from './messages.js';
-import { decodeRecord, encodeRecords } from './records.js';
+import type { Group } from '../membership/group.ts';
+import type { LogMessage } from '../message.ts';
+import type { LogRecord } from '../storage/record.ts';
+import { VERSION } from './limits.ts';
+import { decodeMessage, encodeMessage } from './messages.ts';
+import { decodeRecord, encodeRecords } from './records.ts';
 
 export type LogCodec = Codec<Pick<Group, 'cluster'>, LogMessage, LogRecord>;
 

@@ -9,7 +9,7 @@
  * is not stored, so that a restarted cluster elects a leader at once. Safety does not depend on it.
  */
 import { below } from '@dsys/core';
-import type { LogState } from '../state.js';
+import type { LogState } from '../state.ts';
 
 /**
  * The backoff that follows a node's latest campaign.

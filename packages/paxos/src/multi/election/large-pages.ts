@@ -4,9 +4,9 @@
  * large one counts as in transit for its longest transfer time, or until a leader is elected.
  */
 import { maxTransferMs } from '@dsys/core';
-import { type Ballot, compareBallots } from '../../ballot.js';
-import { type SlotEntry, sizeOf } from '../replication/entry.js';
-import { isSameBallot, type LogState } from '../state.js';
+import { type Ballot, compareBallots } from '../../ballot.ts';
+import { type SlotEntry, sizeOf } from '../replication/entry.ts';
+import { isSameBallot, type LogState } from '../state.ts';
 
 /**
  * A page of a promise that may take longer than a timeout to arrive.

@@ -10,9 +10,9 @@
  * a ballot includes its leader's boot count.
  */
 import { campaignDelayMs } from '@dsys/core';
-import type { Ballot } from '../../ballot.js';
-import { newestEpoch } from '../membership/membership.js';
-import { isSameBallot, type LogState, mayLead } from '../state.js';
+import type { Ballot } from '../../ballot.ts';
+import { newestEpoch } from '../membership/membership.ts';
+import { isSameBallot, type LogState, mayLead } from '../state.ts';
 
 /** Returns the current ballot if this node leads it without lease reads, and otherwise null. */
 export const leaseFreeBallotOf = (s: Readonly<LogState>): Ballot | null =>

@@ -2,10 +2,10 @@
 import type { Contact, Ref } from '@dsys/core';
 import type { PeerProgress } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import type { Ballot } from '../../ballot.js';
-import type { Change } from '../membership/membership-change.js';
-import type { LogSnapshot } from '../replication/entry.js';
-import type { Question } from '../replication/reads.js';
+import type { Ballot } from '../../ballot.ts';
+import type { Change } from '../membership/membership-change.ts';
+import type { LogSnapshot } from '../replication/entry.ts';
+import type { Question } from '../replication/reads.ts';
 
 /** The leader's fields that a candidate or a former leader also needs. */
 export interface LeaderFields {

@@ -2,18 +2,18 @@
 import { assert } from '@dsys/codec';
 import { type Command, lastContactAt, maxTransferMs, type Ref } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { epochsAfter, type LogMember, votersHave } from '../membership/configuration.js';
-import { diskOf } from '../membership/disk-generation.js';
-import { possibleMembers } from '../membership/membership.js';
-import { SLOT_OVERHEAD_BYTES, type SlotEntry } from '../replication/entry.js';
-import { nextHeartbeatAt, replicate, sendHeartbeats } from '../replication/replication.js';
-import { isPromiseDurable, type LogState, type Outputs } from '../state.js';
-import { isDiskHung } from '../storage/durability.js';
-import type { MultiPaxosAnswer } from '../types.js';
-import { becomeFollower, emitRole } from './follower.js';
-import { forgetPages } from './large-pages.js';
-import type { Peer } from './leader-state.js';
-import type { Attempt } from './phase1.js';
+import { epochsAfter, type LogMember, votersHave } from '../membership/configuration.ts';
+import { diskOf } from '../membership/disk-generation.ts';
+import { possibleMembers } from '../membership/membership.ts';
+import { SLOT_OVERHEAD_BYTES, type SlotEntry } from '../replication/entry.ts';
+import { nextHeartbeatAt, replicate, sendHeartbeats } from '../replication/replication.ts';
+import { isPromiseDurable, type LogState, type Outputs } from '../state.ts';
+import { isDiskHung } from '../storage/durability.ts';
+import type { MultiPaxosAnswer } from '../types.ts';
+import { becomeFollower, emitRole } from './follower.ts';
+import { forgetPages } from './large-pages.ts';
+import type { Peer } from './leader-state.ts';
+import type { Attempt } from './phase1.ts';
 
 /** Maximum number of unchosen slots. Must stay below what a candidate accepts from a promise (`MAX_RECOVERED_SLOTS`). */
 const MAX_UNCHOSEN_SLOTS = 1 << 21;

@@ -10,17 +10,17 @@
  */
 import { electionTimeoutOf } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { learnChosen } from '../acceptor.js';
-import { memberIn } from '../membership/configuration.js';
-import { diskOf } from '../membership/disk-generation.js';
-import { newestEpoch, possibleMembers } from '../membership/membership.js';
-import type { LogMessage } from '../message.js';
-import { send } from '../send.js';
-import { isSameBallot, type LogState, mayLead, type Outputs } from '../state.js';
-import { isDiskHung } from '../storage/durability.js';
-import type { MultiPaxosAnswer, MultiPaxosInput, Refused } from '../types.js';
-import { becomeFollower, resetElectionTimer } from './follower.js';
-import { campaign } from './phase1.js';
+import { learnChosen } from '../acceptor.ts';
+import { memberIn } from '../membership/configuration.ts';
+import { diskOf } from '../membership/disk-generation.ts';
+import { newestEpoch, possibleMembers } from '../membership/membership.ts';
+import type { LogMessage } from '../message.ts';
+import { send } from '../send.ts';
+import { isSameBallot, type LogState, mayLead, type Outputs } from '../state.ts';
+import { isDiskHung } from '../storage/durability.ts';
+import type { MultiPaxosAnswer, MultiPaxosInput, Refused } from '../types.ts';
+import { becomeFollower, resetElectionTimer } from './follower.ts';
+import { campaign } from './phase1.ts';
 
 type TransferRequest = Extract<MultiPaxosInput, { type: 'transfer' }>;
 

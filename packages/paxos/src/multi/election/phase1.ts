@@ -16,18 +16,18 @@ import { assert } from '@dsys/codec';
 import type { SlowLinkHint } from '@dsys/core';
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { type Ballot, compareBallots } from '../../ballot.js';
-import { epochsAfter, type LogMember, memberIn, votersHave } from '../membership/configuration.js';
-import { diskOf } from '../membership/disk-generation.js';
-import { newestEpoch } from '../membership/membership.js';
-import type { LogMessage } from '../message.js';
-import type { SlotEntry } from '../replication/entry.js';
-import { send } from '../send.js';
-import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from '../state.js';
-import { isDiskHung } from '../storage/durability.js';
-import { backOff, isBackingOff } from './campaign-backoff.js';
-import { becomeFollower, emitRole, raisePromise, resetElectionTimer } from './follower.js';
-import { startLeading } from './leader.js';
+import { type Ballot, compareBallots } from '../../ballot.ts';
+import { epochsAfter, type LogMember, memberIn, votersHave } from '../membership/configuration.ts';
+import { diskOf } from '../membership/disk-generation.ts';
+import { newestEpoch } from '../membership/membership.ts';
+import type { LogMessage } from '../message.ts';
+import type { SlotEntry } from '../replication/entry.ts';
+import { send } from '../send.ts';
+import { isPromiseDurable, isSameBallot, type LogState, mayLead, type Outputs } from '../state.ts';
+import { isDiskHung } from '../storage/durability.ts';
+import { backOff, isBackingOff } from './campaign-backoff.ts';
+import { becomeFollower, emitRole, raisePromise, resetElectionTimer } from './follower.ts';
+import { startLeading } from './leader.ts';
 
 /**
  * A candidate's phase 1 state.

@@ -1,9 +1,9 @@
 /** The slow-link hint: a peer whose frame is in transit is alive. Core's `slow-links.ts` argues that this is safe. */
 import { extendContact, type SlowLinkHint } from '@dsys/core';
-import { sendAccepted } from '../acceptor.js';
-import { isPromiseDurable, type LogState, type Outputs } from '../state.js';
-import { resetElectionTimer } from './follower.js';
-import { awaitSlowPromise } from './phase1.js';
+import { sendAccepted } from '../acceptor.ts';
+import { isPromiseDurable, type LogState, type Outputs } from '../state.ts';
+import { resetElectionTimer } from './follower.ts';
+import { awaitSlowPromise } from './phase1.ts';
 
 export function onSlowLink(s: LogState, hint: SlowLinkHint, now: number, out: Outputs): void {
   const { heartbeatMs } = s.settings;

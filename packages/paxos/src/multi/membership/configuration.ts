@@ -11,10 +11,10 @@
  */
 import { outOfRange, wrongType } from '@dsys/codec';
 import { checkNodeId, type NodeId } from '@dsys/transport';
-import { checkInstance } from '../../instance.js';
-import { checkNestedNames, MEMBER_NAMES } from '../../option-checks.js';
-import { hasQuorum, type QuorumSystem } from '../../quorums.js';
-import { diskOf, MAX_INCARNATION, maxSinceOf } from './disk-generation.js';
+import { checkInstance } from '../../instance.ts';
+import { checkNestedNames, MEMBER_NAMES } from '../../option-checks.ts';
+import { hasQuorum, type QuorumSystem } from '../../quorums.ts';
+import { diskOf, MAX_INCARNATION, maxSinceOf } from './disk-generation.ts';
 
 /** A Multi-Paxos member. A node with a replacement disk has a new incarnation and counts as a different voter. */
 export interface LogMember {

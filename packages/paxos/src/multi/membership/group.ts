@@ -2,9 +2,9 @@
 import { ByteWriter, maskArgument, type OptionNames, outOfRange, writeString, wrongType } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import type { QuorumSystem } from '../../quorums.js';
-import { MAX_CLUSTER_BYTES } from '../codec/limits.js';
-import { checkMembers, type LogMember, type LogMembers, MAX_MEMBERS } from './configuration.js';
+import type { QuorumSystem } from '../../quorums.ts';
+import { MAX_CLUSTER_BYTES } from '../codec/limits.ts';
+import { checkMembers, type LogMember, type LogMembers, MAX_MEMBERS } from './configuration.ts';
 
 /** An initial member of a Multi-Paxos cluster. */
 export interface InitialMember {

@@ -1,11 +1,11 @@
 /** Learns configurations from chosen slots, from snapshots and, on a joining node, from the leader. */
 import type { MembershipView } from '@dsys/core';
 import type { NodeId } from '@dsys/transport';
-import { decodeChange } from '../codec/members.js';
-import type { Accept } from '../message.js';
-import type { LogSnapshot } from '../replication/entry.js';
-import { endLease } from '../replication/leases.js';
-import type { LogState, Outputs } from '../state.js';
+import { decodeChange } from '../codec/members.ts';
+import type { Accept } from '../message.ts';
+import type { LogSnapshot } from '../replication/entry.ts';
+import { endLease } from '../replication/leases.ts';
+import type { LogState, Outputs } from '../state.ts';
 import {
   activeEpochStart,
   type ConfigurationEpoch,
@@ -13,7 +13,7 @@ import {
   type LogMember,
   memberIn,
   withEpoch,
-} from './configuration.js';
+} from './configuration.ts';
 
 /** The fields of a node's state for membership. */
 export interface MembershipFields {

@@ -5,8 +5,8 @@
  * running maximum, so that sessions expire identically on every node.
  */
 import type { Ref } from '@dsys/core';
-import { isSameBallot, type LogState, type Outputs } from '../state.js';
-import type { SlotEntry } from './entry.js';
+import { isSameBallot, type LogState, type Outputs } from '../state.ts';
+import type { SlotEntry } from './entry.ts';
 
 /** The fields of a node's state for applying chosen commands. */
 export interface ApplyFields {

@@ -1,7 +1,7 @@
 import type { Entry } from '@dsys/core';
 import type { SnapshotHead } from '@dsys/core/snapshots';
-import type { Ballot } from '../../ballot.js';
-import type { ConfigurationEpoch } from '../membership/configuration.js';
+import type { Ballot } from '../../ballot.ts';
+import type { ConfigurationEpoch } from '../membership/configuration.ts';
 
 /** A log entry: this node's latest vote in a slot. Immutable. */
 export interface SlotEntry extends Entry {

@@ -9,8 +9,8 @@
  * the lease. A restarted acceptor does not remember the round, so it waits for one lease duration before it promises.
  */
 
-import type { Leading } from '../election/leader-state.js';
-import type { LogState } from '../state.js';
+import type { Leading } from '../election/leader-state.ts';
+import type { LogState } from '../state.ts';
 
 /** Maximum number of unacknowledged rounds whose start times are kept. */
 const MAX_PENDING_ROUNDS = 32;

@@ -6,16 +6,16 @@ import { assert } from '@dsys/codec';
 import { maxTransferMs } from '@dsys/core';
 import * as snapshots from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { MAX_SLOTS } from '../codec/limits.js';
-import { TERM } from '../codec/snapshot.js';
-import type { Peer } from '../election/leader-state.js';
-import { epochsAfter, type LogMember, type LogMembers, votersHave } from '../membership/configuration.js';
-import { diskOf } from '../membership/disk-generation.js';
-import type { LogMessage } from '../message.js';
-import { send } from '../send.js';
-import { isSameBallot, type LogState, type Outputs } from '../state.js';
-import { readableVersion } from '../upgrades/versions.js';
-import { settleLease, startRound } from './leases.js';
+import { MAX_SLOTS } from '../codec/limits.ts';
+import { TERM } from '../codec/snapshot.ts';
+import type { Peer } from '../election/leader-state.ts';
+import { epochsAfter, type LogMember, type LogMembers, votersHave } from '../membership/configuration.ts';
+import { diskOf } from '../membership/disk-generation.ts';
+import type { LogMessage } from '../message.ts';
+import { send } from '../send.ts';
+import { isSameBallot, type LogState, type Outputs } from '../state.ts';
+import { readableVersion } from '../upgrades/versions.ts';
+import { settleLease, startRound } from './leases.ts';
 
 type Accepted = Extract<LogMessage, { type: 'accepted' }>;
 

@@ -8,7 +8,7 @@
  * votes need not form a prefix.
  */
 import { assert } from '@dsys/codec';
-import { type SlotEntry, sizeOf } from './entry.js';
+import { type SlotEntry, sizeOf } from './entry.ts';
 
 /**
  * The last compacted slot. `timeMs` is the highest timestamp up to it.

@@ -5,10 +5,10 @@
 import { BrandedError } from '@dsys/codec';
 import type { Identity } from '@dsys/core';
 import { type BackupFormat, openBackupFile, sealBackupHead } from '@dsys/core/snapshots';
-import { encodeRecords } from '../codec/records.js';
-import type { LogSnapshot } from '../replication/entry.js';
-import type { LogState } from '../state.js';
-import { replay } from '../storage/replay.js';
+import { encodeRecords } from '../codec/records.ts';
+import type { LogSnapshot } from '../replication/entry.ts';
+import type { LogState } from '../state.ts';
+import { replay } from '../storage/replay.ts';
 
 /** A Multi-Paxos backup whose header has been read. */
 export interface LogBackup {

@@ -19,14 +19,14 @@ import {
 } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
 import type { SnapshotInfo } from '@dsys/wal';
-import { isFromLeader, sendAccepted } from '../acceptor.js';
-import { TERM } from '../codec/snapshot.js';
-import { answerUnknown } from '../election/leader.js';
-import { epochsAfter } from '../membership/configuration.js';
-import { learnSnapshotEpochs } from '../membership/membership.js';
-import type { LogMessage } from '../message.js';
-import type { LogSnapshot } from '../replication/entry.js';
-import { isPromiseDurable, type LogState, type Outputs } from '../state.js';
+import { isFromLeader, sendAccepted } from '../acceptor.ts';
+import { TERM } from '../codec/snapshot.ts';
+import { answerUnknown } from '../election/leader.ts';
+import { epochsAfter } from '../membership/configuration.ts';
+import { learnSnapshotEpochs } from '../membership/membership.ts';
+import type { LogMessage } from '../message.ts';
+import type { LogSnapshot } from '../replication/entry.ts';
+import { isPromiseDurable, type LogState, type Outputs } from '../state.ts';
 
 /** The fields of a node's state for snapshots. */
 export interface SnapshotFields extends SnapshotState<LogSnapshot>, Receiver<LogSnapshot>, Sender {

@@ -2,11 +2,11 @@
 import type { Identity } from '@dsys/core';
 import { checkRecords } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import type { Ballot } from '../../ballot.js';
-import { decodeChange } from '../codec/members.js';
-import type { LogMembers } from '../membership/configuration.js';
-import type { LogSnapshot } from '../replication/entry.js';
-import { replay } from './replay.js';
+import type { Ballot } from '../../ballot.ts';
+import { decodeChange } from '../codec/members.ts';
+import type { LogMembers } from '../membership/configuration.ts';
+import type { LogSnapshot } from '../replication/entry.ts';
+import { replay } from './replay.ts';
 
 /** The state that a Multi-Paxos node would recover from its storage. */
 export interface LogDiskState {

@@ -7,11 +7,11 @@
 import { hungDiskMsOf, recordFlush } from '@dsys/core';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { Position } from '@dsys/wal';
-import type { Ballot } from '../../ballot.js';
-import { activeEpochStart } from '../membership/configuration.js';
-import { partsOf } from '../membership/disk-generation.js';
-import { isSameBallot, type LogState, type Outputs, snapshotIndexOf } from '../state.js';
-import type { LogRecord } from './record.js';
+import type { Ballot } from '../../ballot.ts';
+import { activeEpochStart } from '../membership/configuration.ts';
+import { partsOf } from '../membership/disk-generation.ts';
+import { isSameBallot, type LogState, type Outputs, snapshotIndexOf } from '../state.ts';
+import type { LogRecord } from './record.ts';
 
 /** The fields of a node's state for its disk. */
 export interface StorageFields {

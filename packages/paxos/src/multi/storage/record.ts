@@ -3,9 +3,9 @@
  * one.
  */
 import type { Identity } from '@dsys/core';
-import type { Ballot } from '../../ballot.js';
-import type { LogMembers } from '../membership/configuration.js';
-import type { LogSnapshot, SlotEntry } from '../replication/entry.js';
+import type { Ballot } from '../../ballot.ts';
+import type { LogMembers } from '../membership/configuration.ts';
+import type { LogSnapshot, SlotEntry } from '../replication/entry.ts';
 
 /** A log record of a Multi-Paxos node. `version` is the format version, omitted if it is 1. */
 export type LogRecord = {

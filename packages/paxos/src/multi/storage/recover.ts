@@ -15,21 +15,21 @@ import {
 } from '@dsys/core';
 import { FIRST_VERSION } from '@dsys/core/format';
 import type { StoredRecord } from '@dsys/wal';
-import { advanceAccepted } from '../acceptor.js';
-import type { LogCodec } from '../codec/versioned-codec.js';
-import { MultiPaxosCore, settle } from '../core.js';
-import { resetElectionTimer } from '../election/follower.js';
-import { startHistoryCheck } from '../history-check.js';
-import { activeEpochStart, isVoterIn } from '../membership/configuration.js';
-import { diskOf, maxSinceOf } from '../membership/disk-generation.js';
-import { type Group, identityOf } from '../membership/group.js';
-import { learnEpochs } from '../membership/membership.js';
-import { type MultiPaxosCoreOptions, withDefaults } from '../options.js';
-import { noPromisesUntil } from '../replication/leases.js';
-import { SlotLog } from '../replication/slot-log.js';
-import type { LogState, Outputs } from '../state.js';
-import type { MultiPaxosTypes } from '../types.js';
-import { type ReplayedState, replaying } from './replay.js';
+import { advanceAccepted } from '../acceptor.ts';
+import type { LogCodec } from '../codec/versioned-codec.ts';
+import { MultiPaxosCore, settle } from '../core.ts';
+import { resetElectionTimer } from '../election/follower.ts';
+import { startHistoryCheck } from '../history-check.ts';
+import { activeEpochStart, isVoterIn } from '../membership/configuration.ts';
+import { diskOf, maxSinceOf } from '../membership/disk-generation.ts';
+import { type Group, identityOf } from '../membership/group.ts';
+import { learnEpochs } from '../membership/membership.ts';
+import { type MultiPaxosCoreOptions, withDefaults } from '../options.ts';
+import { noPromisesUntil } from '../replication/leases.ts';
+import { SlotLog } from '../replication/slot-log.ts';
+import type { LogState, Outputs } from '../state.ts';
+import type { MultiPaxosTypes } from '../types.ts';
+import { type ReplayedState, replaying } from './replay.ts';
 
 /**
  * Durable state is missing, and the node cannot regain it on this storage. The state machine is ahead of the log, which is

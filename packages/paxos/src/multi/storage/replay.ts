@@ -3,12 +3,12 @@ import { type Identity, runToCompletion } from '@dsys/core';
 import { readLog } from '@dsys/core/format';
 import { addCompactionPoint } from '@dsys/core/snapshots';
 import type { StoredRecord } from '@dsys/wal';
-import { type Ballot, compareBallots } from '../../ballot.js';
-import { NewerDisk } from '../../errors.js';
-import { LOG_CODEC, type LogCodec } from '../codec/versioned-codec.js';
-import type { LogMembers } from '../membership/configuration.js';
-import type { LogSnapshot, SlotEntry } from '../replication/entry.js';
-import type { Mark } from './durability.js';
+import { type Ballot, compareBallots } from '../../ballot.ts';
+import { NewerDisk } from '../../errors.ts';
+import { LOG_CODEC, type LogCodec } from '../codec/versioned-codec.ts';
+import type { LogMembers } from '../membership/configuration.ts';
+import type { LogSnapshot, SlotEntry } from '../replication/entry.ts';
+import type { Mark } from './durability.ts';
 
 /** The state reconstructed from a node's records. */
 export interface ReplayedState {

@@ -1,6 +1,6 @@
 import type { StoredRecord } from '@dsys/wal';
-import type { LogSnapshot, SlotEntry } from '../replication/entry.js';
-import { type ReplayedState, replay } from './replay.js';
+import type { LogSnapshot, SlotEntry } from '../replication/entry.ts';
+import { type ReplayedState, replay } from './replay.ts';
 
 /** Returns a disk's snapshot and the slots after it, up to the first hole. The last slots may not be chosen. */
 export function storedSlots(records: readonly StoredRecord[]): { snapshot: LogSnapshot | null; entries: SlotEntry[] } {

@@ -7,8 +7,8 @@
  * rolled back can decode them and advertise its version in the response.
  */
 import { FIRST_VERSION, stampOutputs } from '@dsys/core/format';
-import type { LogMessage } from '../message.js';
-import type { LogState, Outputs } from '../state.js';
+import type { LogMessage } from '../message.ts';
+import type { LogState, Outputs } from '../state.ts';
 
 /** The fields of a node's state for format versions. */
 export interface VersionFields {

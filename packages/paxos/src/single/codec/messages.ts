@@ -8,11 +8,11 @@
  */
 import { ByteReader, readU8, writerPool, writeU8, writeU32 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { BALLOT } from '../../codec/ballot.js';
-import { MAX_NAME_BYTES, MAX_VALUE_BYTES, VERSION } from '../../codec/limits.js';
-import type { Instance } from '../../instance.js';
-import type { Vote } from '../choose.js';
-import type { PaxosMessage } from '../message.js';
+import { BALLOT } from '../../codec/ballot.ts';
+import { MAX_NAME_BYTES, MAX_VALUE_BYTES, VERSION } from '../../codec/limits.ts';
+import type { Instance } from '../../instance.ts';
+import type { Vote } from '../choose.ts';
+import type { PaxosMessage } from '../message.ts';
 
 type ClusterIdentity = Pick<Instance, 'name' | 'mark'>;
 

@@ -1,10 +1,10 @@
 /** Storage format of single-decree Paxos: `version │ kind │ fields`. */
 import * as f from '@dsys/codec/schema';
 import { IDENTITY } from '@dsys/core/format';
-import { BALLOT } from '../../codec/ballot.js';
-import { VERSION } from '../../codec/limits.js';
-import type { PaxosRecord } from '../record.js';
-import { VALUE } from './messages.js';
+import { BALLOT } from '../../codec/ballot.ts';
+import { VERSION } from '../../codec/limits.ts';
+import type { PaxosRecord } from '../record.ts';
+import { VALUE } from './messages.ts';
 
 const RECORDS = f.kinds<PaxosRecord>('record', {
   identity: { kind: 1, fields: { identity: IDENTITY, mark: f.u32 } },

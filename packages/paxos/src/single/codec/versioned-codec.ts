@@ -1,10 +1,10 @@
 import type { Codec } from '@dsys/core/format';
-import { VERSION } from '../../codec/limits.js';
-import type { Instance } from '../../instance.js';
-import type { PaxosMessage } from '../message.js';
-import type { PaxosRecord } from '../record.js';
-import { decodeMessage, encodeMessage } from './messages.js';
-import { decodeRecord, encodeRecords } from './records.js';
+import { VERSION } from '../../codec/limits.ts';
+import type { Instance } from '../../instance.ts';
+import type { PaxosMessage } from '../message.ts';
+import type { PaxosRecord } from '../record.ts';
+import { decodeMessage, encodeMessage } from './messages.ts';
+import { decodeRecord, encodeRecords } from './records.ts';
 
 export type VersionedCodec = Codec<Instance, PaxosMessage, PaxosRecord>;
 

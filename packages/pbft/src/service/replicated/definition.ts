@@ -2,7 +2,7 @@
 import { outOfRange, requireOptions, resolveOptions } from '@dsys/codec';
 import type { ValueTypes } from '@dsys/core/service';
 import { DEFINITION_NAMES, type Handlers, handlersOf, type UncheckedDefinition } from '@dsys/core/service/internal';
-import type { PbftDefinition, PbftFunctions } from './types.js';
+import type { PbftDefinition, PbftFunctions } from './types.ts';
 
 /** @throws TypeError or RangeError if the definition is invalid, or has versions or a migration. */
 export function pbftHandlersOf(definition: UncheckedDefinition): Handlers {

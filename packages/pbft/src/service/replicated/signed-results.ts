@@ -8,9 +8,9 @@
  */
 import type { ThrownError } from '@dsys/core/service';
 import { decodeValue, encodeThrown, RESULT_KIND } from '@dsys/core/service/internal';
-import { UPGRADE_VERSION } from '../../codec/limits.js';
-import type { ServiceRules } from '../../reply-cache/table.js';
-import { isQuery } from './operation.js';
+import { UPGRADE_VERSION } from '../../codec/limits.ts';
+import type { ServiceRules } from '../../reply-cache/table.ts';
+import { isQuery } from './operation.ts';
 
 /** The errors that the runtime throws. Their messages and codes differ between its versions. */
 export const BUILT_IN_ERRORS: readonly string[] = [

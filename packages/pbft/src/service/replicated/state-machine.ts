@@ -8,8 +8,8 @@
 import type { Entry, StateMachine } from '@dsys/core';
 import type { CallSlicer } from '@dsys/core/service/internal';
 import { sha256 } from '@dsys/core/snapshots';
-import type { PbftEntry } from '../../types.js';
-import type { Executor } from './executor.js';
+import type { PbftEntry } from '../../types.ts';
+import type { Executor } from './executor.ts';
 
 /** The SHA-256 of the encoded state directly after an entry. */
 export interface StateChecksum {

@@ -2,9 +2,9 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import type { Log } from '@dsys/core/driver';
 import type { Storage } from '@dsys/wal';
-import type { ChecksumFile } from '../replay-verifier.js';
-import type { StateChecksum } from '../replicated/state-machine.js';
-import type { Directory } from './directory.js';
+import type { ChecksumFile } from '../replay-verifier.ts';
+import type { StateChecksum } from '../replicated/state-machine.ts';
+import type { Directory } from './directory.ts';
 
 const VERSION = 1;
 

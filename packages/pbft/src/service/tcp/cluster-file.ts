@@ -3,9 +3,9 @@ import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkAddress } from '@dsys/core/service-tcp/internal';
 import { checkNodeId } from '@dsys/transport';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { type Cluster, checkCluster, type PbftCluster, type PbftReplica } from '../../cluster.js';
-import { PublicKey } from '../../keys/index.js';
-import { implicitCheckpointSlots } from '../checkpoint-interval.js';
+import { type Cluster, checkCluster, type PbftCluster, type PbftReplica } from '../../cluster.ts';
+import { PublicKey } from '../../keys/index.ts';
+import { implicitCheckpointSlots } from '../checkpoint-interval.ts';
 
 /** The contents of `cluster.json`. It holds no secret. All members and clients need the same, except for the addresses. */
 export interface ClusterFile extends PbftCluster {

@@ -20,14 +20,14 @@ import {
 import type { ConnectOptions } from '@dsys/core/service-tcp';
 import type { WatchedTransport } from '@dsys/transport';
 import { dialPorts } from '@dsys/transport/port';
-import { PbftClient } from '../../clients/client.js';
-import { serviceClientOf } from '../client.js';
-import { pbftHandlersOf } from '../replicated/definition.js';
-import type { PbftServiceClient } from '../types.js';
-import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.js';
-import { Directory, readClusterFile, type VerifiedHistory } from './directory.js';
-import { surveyHistory } from './history-exchange.js';
-import { peerUpdater } from './peers.js';
+import { PbftClient } from '../../clients/client.ts';
+import { serviceClientOf } from '../client.ts';
+import { pbftHandlersOf } from '../replicated/definition.ts';
+import type { PbftServiceClient } from '../types.ts';
+import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.ts';
+import { Directory, readClusterFile, type VerifiedHistory } from './directory.ts';
+import { surveyHistory } from './history-exchange.ts';
+import { peerUpdater } from './peers.ts';
 
 /** Options of {@link connect}. */
 export interface PbftConnectOptions

@@ -4,9 +4,9 @@
  *     request   2 │ version          reply   a signature, or nothing if the member consents to no upgrade
  */
 import { PortRequester } from '@dsys/transport/port';
-import { type ConsentExchange, NO_CONSENT } from '../format-upgrader.js';
-import type { Directory } from './directory.js';
-import { ANY_SERVER } from './history-exchange.js';
+import { type ConsentExchange, NO_CONSENT } from '../format-upgrader.ts';
+import type { Directory } from './directory.ts';
+import { ANY_SERVER } from './history-exchange.ts';
 
 const CONSENT_REQUEST = 2;
 

@@ -5,12 +5,12 @@ import type { Log } from '@dsys/core/driver';
 import { StartupFailed } from '@dsys/core/service';
 import { CredentialMonitor } from '@dsys/core/service/internal';
 import { PinnedCertificate } from '@dsys/transport/port';
-import type { Cluster } from '../../cluster.js';
-import { checkHistory } from '../../keys/history.js';
-import { SigningKey } from '../../keys/index.js';
-import type { Transition } from '../../reconfiguration/types.js';
-import type { PinnedCredentials } from '../types.js';
-import { type CheckedClusterFile, type ClusterFile, checkClusterFile } from './cluster-file.js';
+import type { Cluster } from '../../cluster.ts';
+import { checkHistory } from '../../keys/history.ts';
+import { SigningKey } from '../../keys/index.ts';
+import type { Transition } from '../../reconfiguration/types.ts';
+import type { PinnedCredentials } from '../types.ts';
+import { type CheckedClusterFile, type ClusterFile, checkClusterFile } from './cluster-file.ts';
 
 /**
  * The names in a directory. The first start deletes `unused`, so a key that was copied on its own counts as used.

@@ -8,11 +8,11 @@
 import type { Clock } from '@dsys/core/driver';
 import { deadlineIn, messageOf, withSignal } from '@dsys/core/service/internal';
 import { type PortError, PortRequester } from '@dsys/transport/port';
-import { describeProblems } from '../../clients/connection-problems.js';
-import { checkHistory } from '../../keys/history.js';
-import type { Transition } from '../../reconfiguration/types.js';
-import type { CheckedClusterFile } from './cluster-file.js';
-import type { Directory, VerifiedHistory } from './directory.js';
+import { describeProblems } from '../../clients/connection-problems.ts';
+import { checkHistory } from '../../keys/history.ts';
+import type { Transition } from '../../reconfiguration/types.ts';
+import type { CheckedClusterFile } from './cluster-file.ts';
+import type { Directory, VerifiedHistory } from './directory.ts';
 
 const HISTORY_REQUEST = 1;
 export const ANY_SERVER = 'a member';

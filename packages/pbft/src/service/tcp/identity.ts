@@ -3,11 +3,11 @@ import type { Clock, Log } from '@dsys/core/driver';
 import { StartupFailed } from '@dsys/core/service';
 import { pause } from '@dsys/core/service/internal';
 import type { NodeId } from '@dsys/transport';
-import { nextCluster } from '../../reconfiguration/change.js';
-import type { Transition } from '../../reconfiguration/types.js';
-import { type CheckedClusterFile, clientWithKey } from './cluster-file.js';
-import type { Directory } from './directory.js';
-import { surveyHistory } from './history-exchange.js';
+import { nextCluster } from '../../reconfiguration/change.ts';
+import type { Transition } from '../../reconfiguration/types.ts';
+import { type CheckedClusterFile, clientWithKey } from './cluster-file.ts';
+import type { Directory } from './directory.ts';
+import { surveyHistory } from './history-exchange.ts';
 
 const RETRY_MS = 500;
 const ATTEMPTS_PER_LOG_LINE = 20;

@@ -1,6 +1,6 @@
 /** Stores the paths of a member's `state` option in its directory, as hashes. */
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
-import type { PathsFile } from '../added-fields.js';
+import type { PathsFile } from '../added-fields.ts';
 
 const VERSION = 1;
 

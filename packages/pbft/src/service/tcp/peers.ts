@@ -1,6 +1,6 @@
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Cluster } from '../../cluster.js';
-import { memberWithKey } from './cluster-file.js';
+import type { Cluster } from '../../cluster.ts';
+import { memberWithKey } from './cluster-file.ts';
 
 /**
  * Returns a function that makes a transport follow the configuration. It first removes each member whose key has

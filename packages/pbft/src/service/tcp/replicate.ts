@@ -17,21 +17,21 @@ import {
 } from '@dsys/core/service-tcp/internal';
 import { acceptClients, Port } from '@dsys/transport/port';
 import { openLog } from '@dsys/wal/file';
-import { FIRST_SERVICE_VERSION } from '../../codec/limits.js';
-import { routesOf } from '../../operator/routes.js';
-import { startMember } from '../member.js';
-import { MEMBER_OPTION_NAMES, memberSettingsOf } from '../options.js';
-import type { PbftDefinition, PbftFunctions } from '../replicated/types.js';
-import type { PbftMember, PbftMemberOptions } from '../types.js';
-import { openChecksumFile } from './checksum-file.js';
-import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.js';
-import { consentExchangeOf } from './consent-exchange.js';
-import { Directory, readClusterFile } from './directory.js';
-import { historyReply } from './history-exchange.js';
-import { identifyMember } from './identity.js';
-import { openPathsFile } from './paths-file.js';
-import { peerUpdater } from './peers.js';
-import { PEER_PROTOCOL } from './protocol.js';
+import { FIRST_SERVICE_VERSION } from '../../codec/limits.ts';
+import { routesOf } from '../../operator/routes.ts';
+import { startMember } from '../member.ts';
+import { MEMBER_OPTION_NAMES, memberSettingsOf } from '../options.ts';
+import type { PbftDefinition, PbftFunctions } from '../replicated/types.ts';
+import type { PbftMember, PbftMemberOptions } from '../types.ts';
+import { openChecksumFile } from './checksum-file.ts';
+import { type CheckedClusterFile, type ClusterFile, clientWithKey, memberWithKey } from './cluster-file.ts';
+import { consentExchangeOf } from './consent-exchange.ts';
+import { Directory, readClusterFile } from './directory.ts';
+import { historyReply } from './history-exchange.ts';
+import { identifyMember } from './identity.ts';
+import { openPathsFile } from './paths-file.ts';
+import { peerUpdater } from './peers.ts';
+import { PEER_PROTOCOL } from './protocol.ts';
 
 /** Options of {@link replicate}, in addition to the service's definition. */
 export interface PbftReplicateOptions extends PbftMemberOptions, Pick<ReplicateOptions, 'admin' | 'signal'> {

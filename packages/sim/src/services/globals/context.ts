@@ -3,8 +3,8 @@
  * with an event's microtasks, but ordinary code also continues in `process.nextTick`. The storage slows down every
  * promise, so it is enabled only during runs that have simulated globals.
  */
-import type { Caller } from '../sandbox.js';
-import { builtIn } from '../turn.js';
+import type { Caller } from '../sandbox.ts';
+import { builtIn } from '../turn.ts';
 
 /** Implementations by path, such as `Date.now` or `node:timers.setTimeout`. All processes have the same paths. */
 export type Implementations = Readonly<Record<string, (...args: never[]) => unknown>>;

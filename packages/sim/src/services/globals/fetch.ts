@@ -1,8 +1,8 @@
 /** Both ends of a simulated `fetch`, with the runtime's own `Request` and `Response`. Bodies are sent whole. */
 import { wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { type HttpEndpoint, networkError } from './http-endpoint.js';
-import { bodyOf, contentOf, type RequestData, type ResponseData, type WebMessage } from './http-messages.js';
+import { type HttpEndpoint, networkError } from './http-endpoint.ts';
+import { bodyOf, contentOf, type RequestData, type ResponseData, type WebMessage } from './http-messages.ts';
 
 declare const Request: new (
   input: unknown,

@@ -7,7 +7,7 @@
 import { unreachable } from '@dsys/codec';
 import { nextUint32, pick, type Random } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
-import type { ServiceClock } from '../clock.js';
+import type { ServiceClock } from '../clock.ts';
 import {
   type Connection,
   decodeFrame,
@@ -15,7 +15,7 @@ import {
   type HttpMessage,
   type RequestData,
   type ResponseData,
-} from './http-messages.js';
+} from './http-messages.ts';
 
 const KEEPALIVE_MS = 1_000;
 const MAX_UNANSWERED_PROBES = 10;

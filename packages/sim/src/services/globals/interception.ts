@@ -1,8 +1,8 @@
 /** Routes calls of global functions to the simulated process that makes them, and all other calls to the sandbox. */
-import { locate, replace } from '../replace.js';
-import { extendSandbox, forbid } from '../sandbox.js';
-import { currentProcess, enableContexts, hasContexts } from './context.js';
-import { simulateThreadPool } from './thread-pool.js';
+import { locate, replace } from '../replace.ts';
+import { extendSandbox, forbid } from '../sandbox.ts';
+import { currentProcess, enableContexts, hasContexts } from './context.ts';
+import { simulateThreadPool } from './thread-pool.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 

@@ -1,15 +1,15 @@
 import { split } from '@dsys/core';
 import type { Lane, NodeId } from '@dsys/transport';
-import { RealWorldError } from '../sandbox.js';
-import type { ServiceEnv } from '../system.js';
-import type { Carrier } from '../transport.js';
-import { type ProcessContext, runIn } from './context.js';
-import { fetchOf, loadFetchClasses } from './fetch.js';
-import { type EndpointHost, HttpEndpoint } from './http-endpoint.js';
-import { isHttpFrame } from './http-messages.js';
-import { dispatch, intercept } from './interception.js';
-import { randomnessOf } from './randomness.js';
-import { clocksOf, timersOf } from './time.js';
+import { RealWorldError } from '../sandbox.ts';
+import type { ServiceEnv } from '../system.ts';
+import type { Carrier } from '../transport.ts';
+import { type ProcessContext, runIn } from './context.ts';
+import { fetchOf, loadFetchClasses } from './fetch.ts';
+import { type EndpointHost, HttpEndpoint } from './http-endpoint.ts';
+import { isHttpFrame } from './http-messages.ts';
+import { dispatch, intercept } from './interception.ts';
+import { randomnessOf } from './randomness.ts';
+import { clocksOf, timersOf } from './time.ts';
 
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]'];
 

@@ -1,6 +1,6 @@
 /** The random functions of Node.js, on a seeded generator. Their results are predictable, and only fit for tests. */
 import { below, type Random, unit } from '@dsys/core';
-import type { Implementations } from './context.js';
+import type { Implementations } from './context.ts';
 
 declare const Buffer: { alloc(size: number): Uint8Array };
 

@@ -3,12 +3,12 @@
  * a simulated timer delivers its result. Work with a random result is refused.
  */
 
-import { SUBTLE_METHODS } from '../forbidden.js';
-import { locate, replace } from '../replace.js';
-import { RealWorldError } from '../sandbox.js';
-import { builtIn } from '../turn.js';
-import { type ZlibHandle, zlibHandlePrototypes } from '../zlib-handles.js';
-import { currentProcess, type ProcessContext, runIn } from './context.js';
+import { SUBTLE_METHODS } from '../forbidden.ts';
+import { locate, replace } from '../replace.ts';
+import { RealWorldError } from '../sandbox.ts';
+import { builtIn } from '../turn.ts';
+import { type ZlibHandle, zlibHandlePrototypes } from '../zlib-handles.ts';
+import { currentProcess, type ProcessContext, runIn } from './context.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 

@@ -1,7 +1,7 @@
 /** The clocks and timers of Node.js, on a simulated clock. */
 import { wrongType } from '@dsys/codec';
-import type { ServiceClock, SleepOptions, Timer } from '../clock.js';
-import { type Implementations, withCurrentContext } from './context.js';
+import type { ServiceClock, SleepOptions, Timer } from '../clock.ts';
+import { type Implementations, withCurrentContext } from './context.ts';
 
 /** The date at which every run starts: 2025-01-01T00:00:00Z. */
 const EPOCH_MS = 1_735_689_600_000;

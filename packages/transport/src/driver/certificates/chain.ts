@@ -1,5 +1,5 @@
 /** Finds the path from a certificate to a trusted root, for which Node.js has no API outside a handshake. */
-import { builtin, type Certificate } from '../node-modules.js';
+import { builtin, type Certificate } from '../node-modules.ts';
 
 const CERTIFICATE = /-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END (?:TRUSTED |X509 )?CERTIFICATE-----/g;
 

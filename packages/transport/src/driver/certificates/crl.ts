@@ -2,9 +2,9 @@
  * Reads a certificate revocation list (RFC 5280 §5.1), for which Node.js has no API. The result only serves to detect
  * configuration mistakes, and to close connections. OpenSSL decides whether a connection is accepted.
  */
-import { builtin, type Certificate } from '../node-modules.js';
-import { childrenOf, type DerElement, elementsIn, fieldsOf, SEQUENCE } from './der.js';
-import type { Validity } from './validity.js';
+import { builtin, type Certificate } from '../node-modules.ts';
+import { childrenOf, type DerElement, elementsIn, fieldsOf, SEQUENCE } from './der.ts';
+import type { Validity } from './validity.ts';
 
 const UTC_TIME = 0x17;
 const GENERALIZED_TIME = 0x18;

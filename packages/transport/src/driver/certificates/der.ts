@@ -1,5 +1,5 @@
 /** Reads the parts of DER-encoded certificates and revocation lists for which Node.js has no API. */
-import type { Bytes, Certificate } from '../node-modules.js';
+import type { Bytes, Certificate } from '../node-modules.ts';
 
 const INTEGER = 0x02;
 export const SEQUENCE = 0x30;

@@ -13,13 +13,13 @@
  * If `ca` and `crl` stay the same, nothing is closed. Validity periods are ignored, because a peer that has renewed its
  * certificate keeps the connections of the old one.
  */
-import type { PemCredentials } from '../../credentials.js';
-import type { Machine } from '../../piped/machine.js';
-import type { Certificate } from '../node-modules.js';
-import { thisMachine } from '../this-machine.js';
-import { certificatesIn, chainOf } from './chain.js';
-import type { RevocationList } from './crl.js';
-import { trustOf } from './trust.js';
+import type { PemCredentials } from '../../credentials.ts';
+import type { Machine } from '../../piped/machine.ts';
+import type { Certificate } from '../node-modules.ts';
+import { thisMachine } from '../this-machine.ts';
+import { certificatesIn, chainOf } from './chain.ts';
+import type { RevocationList } from './crl.ts';
+import { trustOf } from './trust.ts';
 
 /** Time for one member to reconnect before the next is disconnected. It is shorter if there are many. */
 const TURN_MS = 500;

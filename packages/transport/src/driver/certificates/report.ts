@@ -1,10 +1,10 @@
 /** The checks behind every `setCredentials` and every `certificate` warning. */
 import { outOfRange } from '@dsys/codec';
-import type { PemCredentials } from '../../credentials.js';
-import { certificatesIn, latestFirst } from './chain.js';
-import { secureContextOf } from './secure-context.js';
-import { type Problem, problemsIn, type Role, trustOf } from './trust.js';
-import { checkIntervalOf, expiresSoon, expiryText, notYetValidText, type Validity, validityOf } from './validity.js';
+import type { PemCredentials } from '../../credentials.ts';
+import { certificatesIn, latestFirst } from './chain.ts';
+import { secureContextOf } from './secure-context.ts';
+import { type Problem, problemsIn, type Role, trustOf } from './trust.ts';
+import { checkIntervalOf, expiresSoon, expiryText, notYetValidText, type Validity, validityOf } from './validity.ts';
 
 /**
  * The validity periods and the configuration mistakes of one side's credentials.

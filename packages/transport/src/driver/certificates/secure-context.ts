@@ -1,6 +1,6 @@
 import { outOfRange } from '@dsys/codec';
-import type { PemCredentials } from '../../credentials.js';
-import { builtin } from '../node-modules.js';
+import type { PemCredentials } from '../../credentials.ts';
+import { builtin } from '../node-modules.ts';
 
 /**
  * Loads the result of `checkCredentials`.

@@ -5,11 +5,11 @@
  * With any `crl`, OpenSSL requires a list from every CA in a peer's chain, because Node.js sets
  * `X509_V_FLAG_CRL_CHECK_ALL` (`SecureContext::SetCRL` in its source).
  */
-import type { PemCredentials } from '../../credentials.js';
-import type { Certificate } from '../node-modules.js';
-import { certificatesIn, chainOf } from './chain.js';
-import { type RevocationList, revocationListOf } from './crl.js';
-import { fieldsOf } from './der.js';
+import type { PemCredentials } from '../../credentials.ts';
+import type { Certificate } from '../node-modules.ts';
+import { certificatesIn, chainOf } from './chain.ts';
+import { type RevocationList, revocationListOf } from './crl.ts';
+import { fieldsOf } from './der.ts';
 
 /** A member dials and accepts peers that trust the same CAs as it does. The other roles have one direction. */
 export type Role = 'member' | 'client' | 'server';

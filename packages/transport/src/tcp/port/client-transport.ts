@@ -5,15 +5,15 @@
 import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.js';
-import type { WatchedTransport } from '../../events.js';
-import type { NodeId } from '../../transport.js';
-import type { WebSocketLike } from '../../websocket/socket.js';
-import { openWebSocket, type WebSocketOptions, type WebSocketTransport } from '../../websocket/transport.js';
-import { parseAddress } from '../address.js';
-import { peerCertificateOf, type TlsPolicy } from '../tls.js';
-import { ACCEPTED, prefaceOf, readExactly, readFrames, SOCKET_OPTIONS, writeFrame } from './framing.js';
-import type { PortOptions } from './port.js';
+import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.ts';
+import type { WatchedTransport } from '../../events.ts';
+import type { NodeId } from '../../transport.ts';
+import type { WebSocketLike } from '../../websocket/socket.ts';
+import { openWebSocket, type WebSocketOptions, type WebSocketTransport } from '../../websocket/transport.ts';
+import { parseAddress } from '../address.ts';
+import { peerCertificateOf, type TlsPolicy } from '../tls.ts';
+import { ACCEPTED, prefaceOf, readExactly, readFrames, SOCKET_OPTIONS, writeFrame } from './framing.ts';
+import type { PortOptions } from './port.ts';
 
 type Options = Pick<WebSocketOptions, 'self' | 'clusterId' | 'maxFrameBytes'>;
 

@@ -8,7 +8,7 @@
  * Version 2 opens a stream of messages for `client-transport.ts`. They have the number 0, and no replies.
  */
 import type { Socket } from 'node:net';
-import type { TlsPolicy } from '../tls.js';
+import type { TlsPolicy } from '../tls.ts';
 
 export const PREFACE_BYTES = 3;
 export const ACCEPTED = 1;

@@ -10,16 +10,16 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
-import { thisMachine } from '../../driver/this-machine.js';
-import type { NodeId } from '../../transport.js';
-import { parseAddress } from '../address.js';
-import { AdmissionControl } from '../admission.js';
-import { TcpTransportImpl } from '../context.js';
-import { keyOf } from '../listener.js';
-import { SecretTls } from '../secret-tls.js';
-import { settingsOf, type TcpOptions } from '../settings.js';
-import type { TcpTransport } from '../tcp-transport.js';
-import { type Credentials, type PeerCertificate, peerCertificateOf, type TlsPolicy } from '../tls.js';
+import { thisMachine } from '../../driver/this-machine.ts';
+import type { NodeId } from '../../transport.ts';
+import { parseAddress } from '../address.ts';
+import { AdmissionControl } from '../admission.ts';
+import { TcpTransportImpl } from '../context.ts';
+import { keyOf } from '../listener.ts';
+import { SecretTls } from '../secret-tls.ts';
+import { settingsOf, type TcpOptions } from '../settings.ts';
+import type { TcpTransport } from '../tcp-transport.ts';
+import { type Credentials, type PeerCertificate, peerCertificateOf, type TlsPolicy } from '../tls.ts';
 import {
   ACCEPTED,
   HANDSHAKE_TIMEOUT_MS,
@@ -30,9 +30,9 @@ import {
   readFrames,
   SOCKET_OPTIONS,
   writeFrame,
-} from './framing.js';
-import { type Probe, probeServer } from './probes.js';
-import { policyOf, requestPolicyOf, type Security } from './security.js';
+} from './framing.ts';
+import { type Probe, probeServer } from './probes.ts';
+import { policyOf, requestPolicyOf, type Security } from './security.ts';
 
 /** The identity that the sender of a request has proved. */
 export interface Credential {

@@ -3,10 +3,10 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { isUint8Array } from '@dsys/codec';
-import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.js';
-import type { NodeId } from '../../transport.js';
-import { parseAddress } from '../address.js';
-import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.js';
+import { dnsDelayOf, sharedLookup } from '../../driver/system-dns.ts';
+import type { NodeId } from '../../transport.ts';
+import { parseAddress } from '../address.ts';
+import { type Credentials, peerCertificateOf, type TlsPolicy } from '../tls.ts';
 import {
   ACCEPTED,
   HANDSHAKE_TIMEOUT_MS,
@@ -15,8 +15,8 @@ import {
   readFrames,
   SOCKET_OPTIONS,
   writeFrame,
-} from './framing.js';
-import { policyOf, type Security } from './security.js';
+} from './framing.ts';
+import { policyOf, type Security } from './security.ts';
 
 /** The rejection of a request. `unreachable` and `unauthorized` mean that it was not sent. */
 export interface PortError extends Error {

@@ -1,5 +1,5 @@
-import { SecretTls } from '../secret-tls.js';
-import { type Credentials, type TlsPolicy, TlsSide } from '../tls.js';
+import { SecretTls } from '../secret-tls.ts';
+import { type Credentials, type TlsPolicy, TlsSide } from '../tls.ts';
 
 /** How the connections of a port are authenticated and encrypted. `null` is plaintext. */
 export type Security =

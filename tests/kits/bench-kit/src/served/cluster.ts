@@ -2,7 +2,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import { cpuUsOf } from '../cpu-time.js';
+import { cpuUsOf } from '../cpu-time.ts';
 
 /** A program and its arguments. */
 export type Command = readonly [program: string, ...args: string[]];

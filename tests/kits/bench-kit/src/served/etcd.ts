@@ -8,8 +8,8 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { freePort } from '@dsys/machine-kit/ports';
-import { Cluster, type Command } from './cluster.js';
-import type { Service } from './index.js';
+import { Cluster, type Command } from './cluster.ts';
+import type { Service } from './index.ts';
 
 const ETCD = '/usr/bin/etcd';
 const GO = '/usr/lib/go-1.19/bin/go';

@@ -8,15 +8,15 @@
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { alternate, type Round } from '../alternate.js';
-import type { Bench } from '../bench.js';
-import { median, ratioSpread, rounded, spread } from '../numbers.js';
-import type { Cluster, Pace, Served } from './cluster.js';
-import { rawSyncs } from './disk.js';
+import { alternate, type Round } from '../alternate.ts';
+import type { Bench } from '../bench.ts';
+import { median, ratioSpread, rounded, spread } from '../numbers.ts';
+import type { Cluster, Pace, Served } from './cluster.ts';
+import { rawSyncs } from './disk.ts';
 
-export { Cluster, type Command, type Pace, type Served } from './cluster.js';
-export { buildGoClient, etcd, etcdCluster, etcdMembers } from './etcd.js';
-export { startLinKv } from './lin-kv.js';
+export { Cluster, type Command, type Pace, type Served } from './cluster.ts';
+export { buildGoClient, etcd, etcdCluster, etcdMembers } from './etcd.ts';
+export { startLinKv } from './lin-kv.ts';
 
 /** A running service and its load generator. */
 export type Running = Pick<Cluster, 'pids' | 'serve' | 'leadership' | 'close'>;

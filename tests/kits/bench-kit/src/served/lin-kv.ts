@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { freePort } from '@dsys/machine-kit/ports';
-import { Cluster, type Command } from './cluster.js';
+import { Cluster, type Command } from './cluster.ts';
 
 const urlOf = (name: string): URL => new URL(`../../../../../examples/advanced/lin-kv/${name}.ts`, import.meta.url);
 const node = (name: string, args: readonly string[]): Command => [

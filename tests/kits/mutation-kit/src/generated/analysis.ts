@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { Baseline, Cache } from './cache.js';
-import { type GeneratedMutant, hashOf } from './instrument.js';
-import { NO_MUTANT } from './switch.js';
-import { GENEROUS, type TestThread } from './test-thread.js';
+import type { Baseline, Cache } from './cache.ts';
+import { type GeneratedMutant, hashOf } from './instrument.ts';
+import { NO_MUTANT } from './switch.ts';
+import { GENEROUS, type TestThread } from './test-thread.ts';
 
 /**
  * - `killed`: a test fails.

@@ -5,11 +5,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Analysis, type Outcome } from './analysis.js';
-import { bundle } from './bundle.js';
-import { emptyCache, readCache, writeCache } from './cache.js';
-import { type GeneratedMutant, hashOf, Instrumenter, OPERATORS } from './instrument.js';
-import { cpuMs, TestThread } from './test-thread.js';
+import { Analysis, type Outcome } from './analysis.ts';
+import { bundle } from './bundle.ts';
+import { emptyCache, readCache, writeCache } from './cache.ts';
+import { type GeneratedMutant, hashOf, Instrumenter, OPERATORS } from './instrument.ts';
+import { cpuMs, TestThread } from './test-thread.ts';
 
 const HELP = `Usage: npm run mutants -- --generate PACKAGE[/SUITE] [options]
 

@@ -4,8 +4,8 @@
  */
 import { createHash } from 'node:crypto';
 import ts from 'typescript';
-import { isComparison, isCritical, isQuorumFormula, QUORUM_FUNCTION, unwrap } from './critical.js';
-import { droppableAwaitOf, droppableCallOf } from './statements.js';
+import { isComparison, isCritical, isQuorumFormula, QUORUM_FUNCTION, unwrap } from './critical.ts';
+import { droppableAwaitOf, droppableCallOf } from './statements.ts';
 
 /** The mutation operators, by the names that `--operators` accepts. */
 export const OPERATORS = ['condition', 'comparison', 'formula', 'exit', 'await', 'call'] as const;

@@ -1,6 +1,6 @@
 /** Recognizes the statements whose call or `await` a mutant can drop. */
 import ts from 'typescript';
-import { unwrap } from './critical.js';
+import { unwrap } from './critical.ts';
 
 /** Calls that only assert, log or measure: `assertSorted()`, `this.log()` and `metrics?.record()`, but not `log.append()`. */
 const DIAGNOSTIC_FUNCTION = /(?:^|[.#])(?:assert|log|warn)(?:[A-Z]\w*)?$/;

@@ -1,6 +1,6 @@
 /** Owns the worker thread, and replaces it when a test does not finish or leaves state behind. */
 import { Worker } from 'node:worker_threads';
-import type { RunRequest, RunResult } from './worker.js';
+import type { RunRequest, RunResult } from './worker.ts';
 
 export interface Limits {
   /** Processor time after which the test counts as an infinite loop. */

@@ -1,7 +1,7 @@
 /** The worker thread. It is bundled with a package's tests and instrumented sources, and runs one test per request. */
 import { parentPort } from 'node:worker_threads';
-import { activate, deactivate } from './switch.js';
-import { collect, runTest, type Test } from './test-api.js';
+import { activate, deactivate } from './switch.ts';
+import { collect, runTest, type Test } from './test-api.ts';
 
 export interface RunRequest {
   readonly file: string;

@@ -2,8 +2,8 @@
 import { chance, pick, type Random, shuffle } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { CoreChoice, ServiceEnv, ServiceRun } from '@dsys/sim';
-import { hasCode, isDiskError, withWallOffset } from '../life-cycle/process.js';
-import type { Handle, Redirect, Subject } from './types.js';
+import { hasCode, isDiskError, withWallOffset } from '../life-cycle/process.ts';
+import type { Handle, Redirect, Subject } from './types.ts';
 
 /** The machines of the first members. A smaller cluster leaves the last ones unused. */
 export const FOUNDERS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n7'];

@@ -5,9 +5,9 @@
 import { between, chance, pick, type Random } from '@dsys/core';
 import type { ServiceEnv } from '@dsys/sim';
 import type { MemoryStorage } from '@dsys/wal';
-import type { Voter } from '../membership/types.js';
-import { type Cluster, SPARES } from './cluster.js';
-import type { Change, ChangeResult, Handle, Membership, StepName } from './types.js';
+import type { Voter } from '../membership/types.ts';
+import { type Cluster, SPARES } from './cluster.ts';
+import type { Change, ChangeResult, Handle, Membership, StepName } from './types.ts';
 
 export const CHANGES_END = 'membership changes complete, unless they would promote a broken learner';
 

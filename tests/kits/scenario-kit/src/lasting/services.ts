@@ -12,8 +12,8 @@ import {
 } from '@dsys/core/service';
 import { DEFAULT_TIMEOUT_MS, networkOver, startClient } from '@dsys/core/service/internal';
 import type { Judge } from '@dsys/sim';
-import type { Member } from '../life-cycle/types.js';
-import type { Change, ChangeResult, Handle, Machine, Outcome, Subject } from './types.js';
+import type { Member } from '../life-cycle/types.ts';
+import type { Change, ChangeResult, Handle, Machine, Outcome, Subject } from './types.ts';
 
 /** Converts the result of a service's call. It rethrows any error that an outage does not explain. */
 export async function outcomeOf(call: Promise<unknown>): Promise<Outcome> {

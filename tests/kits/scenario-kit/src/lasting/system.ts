@@ -4,13 +4,13 @@
  */
 import { chance, pick, shuffle } from '@dsys/core';
 import type { Profile, ServiceOutcome, ServiceSystem, SystemModule } from '@dsys/sim';
-import { isDiskError } from '../life-cycle/process.js';
-import { reporter } from '../life-cycle/system.js';
-import { CLIENT, Cluster, chooseCore, FOUNDERS, type Process, SPARES } from './cluster.js';
-import { Failover } from './failover.js';
-import { hasKnownStall } from './known-stalls.js';
-import { CALLS_END, CHANGES_END, casesOf, OPTIONS_CHANGE, Operator } from './operator.js';
-import type { Handle, Subject } from './types.js';
+import { isDiskError } from '../life-cycle/process.ts';
+import { reporter } from '../life-cycle/system.ts';
+import { CLIENT, Cluster, chooseCore, FOUNDERS, type Process, SPARES } from './cluster.ts';
+import { Failover } from './failover.ts';
+import { hasKnownStall } from './known-stalls.ts';
+import { CALLS_END, CHANGES_END, casesOf, OPTIONS_CHANGE, Operator } from './operator.ts';
+import type { Handle, Subject } from './types.ts';
 
 interface Op {
   readonly f: 'get' | 'put';

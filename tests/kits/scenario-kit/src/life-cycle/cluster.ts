@@ -2,8 +2,8 @@
 import { chance } from '@dsys/core';
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import type { ServiceEnv, ServiceRun } from '@dsys/sim';
-import { hasCode, isDiskError, Process, withWallOffset } from './process.js';
-import type { Activity, Application, Deployment, Member } from './types.js';
+import { hasCode, isDiskError, Process, withWallOffset } from './process.ts';
+import type { Activity, Application, Deployment, Member } from './types.ts';
 
 export const INITIAL_MEMBERS: readonly string[] = ['n1', 'n2', 'n3'];
 /** The machine that is idle until it replaces a member. */

@@ -1,9 +1,9 @@
 /** The events in the life of any replicated service. Random faults continue until an episode checks liveness. */
 import { chance, pick, shuffle } from '@dsys/core';
 import type { MemoryStorage } from '@dsys/wal';
-import { CLIENT, SPARE } from './cluster.js';
-import type { Operator } from './operator.js';
-import type { Episode, Member } from './types.js';
+import { CLIENT, SPARE } from './cluster.ts';
+import type { Operator } from './operator.ts';
+import type { Episode, Member } from './types.ts';
 
 const ROLES = ['leader', 'follower'] as const;
 const roleOf = (operator: Operator, id: string): string => (operator.isLeader(id) ? 'leader' : 'follower');

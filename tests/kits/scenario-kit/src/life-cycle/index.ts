@@ -1,13 +1,13 @@
 /** Simulates a replicated service through its life cycle. The README describes how to add a workload or an episode. */
-export type { Cluster } from './cluster.js';
-export { copiesSystems } from './copies/system.js';
-export { commonEpisodes } from './episodes.js';
-export { REPAIR_CASES, Repairs } from './faulty-code/repairs.js';
-export { faultyCodeSystem } from './faulty-code/system.js';
-export { replicatedStore, type StoreService, withStore } from './large-calls/store.js';
-export { largeCallsSystem } from './large-calls/system.js';
-export { hasCode, isDiskError, type Process } from './process.js';
-export { withAppendOrder } from './service/append-order.js';
-export { replicatedService } from './service/application.js';
-export { lifeCycleSystem, NODE_OPTIONS, reporter } from './system.js';
-export type { Application, Episode, Workload } from './types.js';
+export type { Cluster } from './cluster.ts';
+export { copiesSystems } from './copies/system.ts';
+export { commonEpisodes } from './episodes.ts';
+export { REPAIR_CASES, Repairs } from './faulty-code/repairs.ts';
+export { faultyCodeSystem } from './faulty-code/system.ts';
+export { replicatedStore, type StoreService, withStore } from './large-calls/store.ts';
+export { largeCallsSystem } from './large-calls/system.ts';
+export { hasCode, isDiskError, type Process } from './process.ts';
+export { withAppendOrder } from './service/append-order.ts';
+export { replicatedService } from './service/application.ts';
+export { lifeCycleSystem, NODE_OPTIONS, reporter } from './system.ts';
+export type { Application, Episode, Workload } from './types.ts';

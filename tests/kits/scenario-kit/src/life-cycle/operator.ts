@@ -6,11 +6,11 @@
 import { between, pick, type Random } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { ServiceClock, ServiceEnv } from '@dsys/sim';
-import { problemAfterRecovery, type Subject } from '../recovery/index.js';
-import { CLIENT, type Cluster, INITIAL_MEMBERS } from './cluster.js';
-import { hasCode, isDiskError, type Process } from './process.js';
-import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.js';
-import type { Deployment, Member } from './types.js';
+import { problemAfterRecovery, type Subject } from '../recovery/index.ts';
+import { CLIENT, type Cluster, INITIAL_MEMBERS } from './cluster.ts';
+import { hasCode, isDiskError, type Process } from './process.ts';
+import { readSnapshotFiles, writeSnapshotFiles } from './snapshot-files.ts';
+import type { Deployment, Member } from './types.ts';
 
 const POLL_MS = 50;
 /** Time within which a healthy majority must serve a call. It allows for several elections and a client's failover. */

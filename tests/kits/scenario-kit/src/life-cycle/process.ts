@@ -1,7 +1,7 @@
 /** One lifetime of the program on a machine. The simulator restarts a process that exits, as a supervisor would. */
 import { between } from '@dsys/core';
 import type { ServiceClock, ServiceEnv } from '@dsys/sim';
-import type { Deployment } from './types.js';
+import type { Deployment } from './types.ts';
 
 /** Whether an error, or one of its causes, has one of these codes. */
 export const hasCode = (error: unknown, ...codes: unknown[]): boolean =>

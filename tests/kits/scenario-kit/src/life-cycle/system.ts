@@ -13,10 +13,10 @@ import type {
   SystemModule,
   Tolerated,
 } from '@dsys/sim';
-import { CLIENT, Cluster, INITIAL_MEMBERS, SPARE } from './cluster.js';
-import { Operator } from './operator.js';
-import type { Process } from './process.js';
-import type { Application, Member } from './types.js';
+import { CLIENT, Cluster, INITIAL_MEMBERS, SPARE } from './cluster.ts';
+import { Operator } from './operator.ts';
+import type { Process } from './process.ts';
+import type { Application, Member } from './types.ts';
 
 /** Options of the members' nodes. Small limits make snapshots and their transfer common. */
 export const NODE_OPTIONS = {

@@ -3,10 +3,10 @@ import type { Random } from '@dsys/core';
 import type { Members, ServiceEvents, ServiceHealth, ServiceNode } from '@dsys/core/service';
 import type { ServiceEnv, ServiceRun, ServiceWorkload } from '@dsys/sim';
 import type { Storage } from '@dsys/wal';
-import type { Allowances, Endpoint } from '../recovery/index.js';
-import type { Cluster } from './cluster.js';
-import type { Operator } from './operator.js';
-import type { Process } from './process.js';
+import type { Allowances, Endpoint } from '../recovery/index.ts';
+import type { Cluster } from './cluster.ts';
+import type { Operator } from './operator.ts';
+import type { Process } from './process.ts';
 
 /** The parts of a running member that the operator uses. */
 export interface Member {

@@ -1,5 +1,5 @@
 /** Adapts `CasRegister` to the membership simulation. */
-import type { Call, ClusterNode, Protocol, StartMethod, Voter } from './types.js';
+import type { Call, ClusterNode, Protocol, StartMethod, Voter } from './types.ts';
 
 type Result = Promise<{ readonly outcome: string; readonly value?: Uint8Array | null }>;
 

@@ -1,6 +1,6 @@
 /** The operator's episodes. Each begins and ends with three healthy voters. */
 import { between, chance, pick, shuffle } from '@dsys/core';
-import type { Operator } from './operator.js';
+import type { Operator } from './operator.ts';
 
 type Episode = (operator: Operator) => Promise<void>;
 

@@ -1,4 +1,4 @@
-export { casProtocol } from './cas-protocol.js';
-export { logProtocol } from './log-protocol.js';
-export { membershipSystem } from './system.js';
-export type { Call, Member, Protocol } from './types.js';
+export { casProtocol } from './cas-protocol.ts';
+export { logProtocol } from './log-protocol.ts';
+export { membershipSystem } from './system.ts';
+export type { Call, Member, Protocol } from './types.ts';

@@ -1,6 +1,6 @@
 /** Adapts `RaftNode` and `MultiPaxosNode` to the membership simulation. */
 import { withBufferedSnapshots } from '@dsys/core';
-import type { Call, ClusterNode, Protocol, StartMethod, Voter } from './types.js';
+import type { Call, ClusterNode, Protocol, StartMethod, Voter } from './types.ts';
 
 type Result = Promise<{ readonly outcome: string; readonly reason?: string }>;
 

@@ -2,8 +2,8 @@
 import { nextUint32 } from '@dsys/core';
 import { onAbort } from '@dsys/core/service/internal';
 import type { ServiceEnv, ServiceRun } from '@dsys/sim';
-import { hasCode, isDiskError } from '../life-cycle/process.js';
-import type { Call, Member, Protocol, Voter } from './types.js';
+import { hasCode, isDiskError } from '../life-cycle/process.ts';
+import type { Call, Member, Protocol, Voter } from './types.ts';
 
 export const POOL: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
 export const INITIAL_VOTERS: readonly string[] = POOL.slice(0, 3);

@@ -1,7 +1,7 @@
 /** The steps of the simulated operator. It knows only what it has asked for, and what the nodes' public API reports. */
 import { between, pick, type Random } from '@dsys/core';
 import type { ServiceClock, ServiceRun } from '@dsys/sim';
-import { INITIAL_VOTERS, type Machines, POOL, type Process } from './machines.js';
+import { INITIAL_VOTERS, type Machines, POOL, type Process } from './machines.ts';
 
 export type Fault = 'crash' | 'partition' | 'full disk';
 

@@ -4,11 +4,11 @@
  */
 import { chance, shuffle } from '@dsys/core';
 import type { Judge, ServiceSystem, SystemModule } from '@dsys/sim';
-import { reporter } from '../life-cycle/system.js';
-import { EPISODES, replaceUnderFaults } from './episodes.js';
-import { Machines, POOL, type Process } from './machines.js';
-import { Operator, REMEDY_FOLLOWED } from './operator.js';
-import type { Protocol } from './types.js';
+import { reporter } from '../life-cycle/system.ts';
+import { EPISODES, replaceUnderFaults } from './episodes.ts';
+import { Machines, POOL, type Process } from './machines.ts';
+import { Operator, REMEDY_FOLLOWED } from './operator.ts';
+import type { Protocol } from './types.ts';
 
 /** The machine that gives the operator its clock. */
 const CONSOLE = 'console';

@@ -3,7 +3,7 @@
  * another option nor a choice of the scenario.
  */
 import { chance, pick, type Random, split } from '@dsys/core';
-import type { Exemption, OptionEntry, OptionTable } from './table.js';
+import type { Exemption, OptionEntry, OptionTable } from './table.ts';
 
 export interface DrawSettings<T> {
   /** Distinguishes draws with the same label, such as the calls of one method. Equal instances get equal options. */

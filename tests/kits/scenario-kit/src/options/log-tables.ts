@@ -10,7 +10,7 @@ import {
   type OptionTable,
   REAL_IO,
   SUPPLIED,
-} from './table.js';
+} from './table.ts';
 
 /** The tuning options that both protocols have. */
 export const LOG_TUNING = {

@@ -10,7 +10,7 @@ import {
   type SystemModule,
   simulateService,
 } from '@dsys/sim';
-import { OptionDraws } from './draws.js';
+import { OptionDraws } from './draws.ts';
 
 /** Returns the draws of a run. Every call for the same run returns the same object. */
 export type DrawsOf = (run: Pick<ServiceRun, 'random'>) => OptionDraws;

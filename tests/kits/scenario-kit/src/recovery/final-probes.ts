@@ -6,8 +6,8 @@
  * unless the scenario has found a documented cause for a slow failover beforehand.
  */
 import { chance, pick } from '@dsys/core';
-import { type Figures, regressions } from './figures.js';
-import { isolate, Probes, SETTLE_MS, type Subject } from './probes.js';
+import { type Figures, regressions } from './figures.ts';
+import { isolate, Probes, SETTLE_MS, type Subject } from './probes.ts';
 
 /** After the faults, each frame and each flush takes up to 10 ms. */
 const STEADY: Figures = { health: [], readMs: 300, writeMs: 300 };

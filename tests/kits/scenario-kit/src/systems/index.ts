@@ -1,7 +1,7 @@
 /** Shared parts of the simulated systems in each protocol's `sim/` folder. Nothing here may import Vitest. */
-export { CUT_OFF, ms, SUSPENDS } from './faults.js';
-export { hintCoverage, leasesEndFirst, slowLinkHintsIn, withLeaderDownHints } from './leader-down.js';
-export { PersistentArray } from './persistent-array.js';
-export { overlapCoverage, readSpace } from './reads.js';
-export { randomRelease, releaseMonitor } from './releases.js';
-export { systemTable } from './table.js';
+export { CUT_OFF, ms, SUSPENDS } from './faults.ts';
+export { hintCoverage, leasesEndFirst, slowLinkHintsIn, withLeaderDownHints } from './leader-down.ts';
+export { PersistentArray } from './persistent-array.ts';
+export { overlapCoverage, readSpace } from './reads.ts';
+export { randomRelease, releaseMonitor } from './releases.ts';
+export { systemTable } from './table.ts';

@@ -3,10 +3,10 @@
  * `--dialect` takes precedence, because it may ask what a change would do, but a contradiction is reported.
  */
 import type { RingDialect } from '@dsys/hashring';
-import { inputError } from '../../../shared/exit.js';
-import { parseDialect } from '../dialect-names.js';
-import type { ListedNode } from '../listing.js';
-import type { ProxyConfig } from './types.js';
+import { inputError } from '../../../shared/exit.ts';
+import { parseDialect } from '../dialect-names.ts';
+import type { ListedNode } from '../listing.ts';
+import type { ProxyConfig } from './types.ts';
 
 export interface ProxyChoice {
   /** The proxy's dialect, or undefined if the configuration is only used as a list of nodes. */

@@ -1,8 +1,8 @@
 /** The messages that the readers of all three proxies share. */
-import type { CommandError } from '../../../shared/exit.js';
-import { showText } from '../../../shared/key.js';
-import type { Fail, WrittenLine } from '../listing.js';
-import type { Unsupported } from './types.js';
+import type { CommandError } from '../../../shared/exit.ts';
+import { showText } from '../../../shared/key.ts';
+import type { Fail, WrittenLine } from '../listing.ts';
+import type { Unsupported } from './types.ts';
 
 export const secondGroup = (fail: Fail, where: string): CommandError =>
   fail(

@@ -1,6 +1,6 @@
 /** Parses a HAProxy configuration into its one backend: the servers, and the settings that apply to them. */
-import type { Fail, WrittenLine } from '../listing.js';
-import { about, foreignLine, secondGroup } from './errors.js';
+import type { Fail, WrittenLine } from '../listing.ts';
+import { about, foreignLine, secondGroup } from './errors.ts';
 
 /** A line without its comment. `text` has single spaces between the words. */
 export interface Statement extends WrittenLine {

@@ -10,10 +10,10 @@
  */
 import type { RingDialect } from '@dsys/hashring';
 import { type HaproxyHash, type HaproxyOptions, haproxy } from '@dsys/hashring/compat';
-import type { Fail, ListedNode, Listing, WrittenLine } from '../listing.js';
-import { about, notHashed, notReproduced } from './errors.js';
-import { type Backend, backendOf, type HaproxyServer, isServerLine, type Statement } from './haproxy-backend.js';
-import type { ConfiguredDialect, ProxyConfig, Unsupported } from './types.js';
+import type { Fail, ListedNode, Listing, WrittenLine } from '../listing.ts';
+import { about, notHashed, notReproduced } from './errors.ts';
+import { type Backend, backendOf, type HaproxyServer, isServerLine, type Statement } from './haproxy-backend.ts';
+import type { ConfiguredDialect, ProxyConfig, Unsupported } from './types.ts';
 
 const HASH_TYPE_HINT =
   'Only "hash-type consistent" with sdbm, djb2, wt6 or crc32 is supported. If a defaults section sets it, include that section.';

@@ -8,10 +8,10 @@
  *     }
  */
 import { nginx } from '@dsys/hashring/compat';
-import { isIdTitle } from '../columns.js';
-import { type Fail, type Listing, type WrittenLine, weightOf } from '../listing.js';
-import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.js';
-import type { ProxyConfig, Unsupported } from './types.js';
+import { isIdTitle } from '../columns.ts';
+import { type Fail, type Listing, type WrittenLine, weightOf } from '../listing.ts';
+import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.ts';
+import type { ProxyConfig, Unsupported } from './types.ts';
 
 interface Directive extends WrittenLine {
   readonly name: string;

@@ -10,9 +10,9 @@
  */
 import type { RingDialect } from '@dsys/hashring';
 import { nodesOf, type Server, type TwemproxyHash, twemproxy } from '@dsys/hashring/compat';
-import type { Fail, Listing, WrittenLine } from '../listing.js';
-import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.js';
-import type { ProxyConfig, Unsupported } from './types.js';
+import type { Fail, Listing, WrittenLine } from '../listing.ts';
+import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.ts';
+import type { ProxyConfig, Unsupported } from './types.ts';
 
 const PLACEMENT_KEYS = ['hash', 'hash_tag', 'distribution'];
 const OTHER_KEYS =

@@ -1,5 +1,5 @@
 import type { RingDialect } from '@dsys/hashring';
-import type { ListedNode } from '../listing.js';
+import type { ListedNode } from '../listing.ts';
 
 /** What the configuration of a proxy says about placement. */
 export interface ProxyConfig {

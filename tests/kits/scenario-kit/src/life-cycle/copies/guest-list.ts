@@ -2,9 +2,9 @@
 import { pick } from '@dsys/core';
 import { type Service, type ServiceNode, type ServiceProtocol, startSimulated } from '@dsys/core/service';
 import type { ServiceEnv } from '@dsys/sim';
-import { NODE_OPTIONS } from '../system.js';
-import type { Deployment } from '../types.js';
-import { Volumes } from './volumes.js';
+import { NODE_OPTIONS } from '../system.ts';
+import type { Deployment } from '../types.ts';
+import { Volumes } from './volumes.ts';
 
 type Commands = { add(names: string[], name: string): void };
 export type Db = Service<string[], Commands, unknown, ServiceNode>;

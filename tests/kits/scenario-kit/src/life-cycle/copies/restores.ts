@@ -2,11 +2,11 @@
 import { between, chance, pick, shuffle } from '@dsys/core';
 import { hasSafetyMark } from '@dsys/core/driver';
 import { MemoryDisk, openMemory, type Storage, type StoredRecord } from '@dsys/wal';
-import { add } from '../episodes.js';
-import type { Operator } from '../operator.js';
-import type { RestoreTarget } from '../types.js';
-import type { Db, GuestList } from './guest-list.js';
-import { contentsOf, type DiskContents } from './volumes.js';
+import { add } from '../episodes.ts';
+import type { Operator } from '../operator.ts';
+import type { RestoreTarget } from '../types.ts';
+import type { Db, GuestList } from './guest-list.ts';
+import { contentsOf, type DiskContents } from './volumes.ts';
 
 /** A protocol's commands `inspect` and `recover-from-survivor`. */
 export interface RecoveryTools {

@@ -2,9 +2,9 @@
 import { chance } from '@dsys/core';
 import type { ServiceNode, ServiceProtocol } from '@dsys/core/service';
 import type { ServiceInvariant, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
-import { lifeCycleSystem } from '../system.js';
-import type { Application } from '../types.js';
-import { type Db, GuestList } from './guest-list.js';
+import { lifeCycleSystem } from '../system.ts';
+import type { Application } from '../types.ts';
+import { type Db, GuestList } from './guest-list.ts';
 import {
   MEMBER_RESTORED,
   OUTCOME,
@@ -15,7 +15,7 @@ import {
   startOneCopy,
   WITH_ELECTION,
   WITHOUT_ELECTION,
-} from './restores.js';
+} from './restores.ts';
 
 type Op = { readonly f: 'add'; readonly value: string } | { readonly f: 'read' };
 

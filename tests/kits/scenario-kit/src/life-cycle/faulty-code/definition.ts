@@ -1,6 +1,6 @@
 /** The releases of an application, most of them with a developer's mistake. A wrong state shows which mistake caused it. */
 import { type CommandContext, defineService, type Service, type ServiceClient } from '@dsys/core/service';
-import type { LogNode } from '../service/definition.js';
+import type { LogNode } from '../service/definition.ts';
 
 export const RELEASE = {
   original: 0,

@@ -2,11 +2,11 @@
 
 import { chance, pick, shuffle } from '@dsys/core';
 import { FORMAT_LEVEL } from '@dsys/core/service/internal';
-import type { Operator } from '../operator.js';
-import { hasCode } from '../process.js';
-import type { Episode } from '../types.js';
-import { type Client, type Db, RELEASE } from './definition.js';
-import { observerOf } from './observer.js';
+import type { Operator } from '../operator.ts';
+import { hasCode } from '../process.ts';
+import type { Episode } from '../types.ts';
+import { type Client, type Db, RELEASE } from './definition.ts';
+import { observerOf } from './observer.ts';
 
 type ServiceOperator = Operator<Db, Client>;
 

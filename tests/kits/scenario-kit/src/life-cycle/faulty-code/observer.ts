@@ -8,11 +8,11 @@
  */
 import { between, chance, pick } from '@dsys/core';
 import type { ServiceEnv, ServiceRun } from '@dsys/sim';
-import type { Cluster } from '../cluster.js';
-import { hasCode } from '../process.js';
-import type { Checks, Workload } from '../types.js';
-import { type Client, type Db, faultIn, type Probe, type State } from './definition.js';
-import { REPAIR_CASES, Repairs } from './repairs.js';
+import type { Cluster } from '../cluster.ts';
+import { hasCode } from '../process.ts';
+import type { Checks, Workload } from '../types.ts';
+import { type Client, type Db, faultIn, type Probe, type State } from './definition.ts';
+import { REPAIR_CASES, Repairs } from './repairs.ts';
 
 /** The steps of a repair, by the start of their log message. */
 const STEPS = {

@@ -8,7 +8,7 @@ import { chance, pick, type Random } from '@dsys/core';
 import type { ServiceNode, ServiceNodeOptions, ServiceProtocol } from '@dsys/core/service';
 import { adminViewOf, type Member, type Replica, serviceOf } from '@dsys/core/service/internal';
 import type { ServiceEnv } from '@dsys/sim';
-import type { Checks } from '../types.js';
+import type { Checks } from '../types.ts';
 
 export const REPAIR_CASES = {
   spread: 'a member receives a wrong snapshot',

@@ -3,13 +3,13 @@ import { nextUint32, pick } from '@dsys/core';
 import type { ServiceProtocol } from '@dsys/core/service';
 import { addressesOf, Member, networkOver, serviceOf, settingsOf } from '@dsys/core/service/internal';
 import type { Judge, SystemModule } from '@dsys/sim';
-import { type Op, replicatedService } from '../service/application.js';
-import type { LogNode } from '../service/definition.js';
-import { lifeCycleSystem, NODE_OPTIONS } from '../system.js';
-import type { Application } from '../types.js';
-import { type Client, type Db, definitionOf } from './definition.js';
-import { editedCommand, faultyMigration, uncheckedEdit } from './episodes.js';
-import { containment, observerOf } from './observer.js';
+import { type Op, replicatedService } from '../service/application.ts';
+import type { LogNode } from '../service/definition.ts';
+import { lifeCycleSystem, NODE_OPTIONS } from '../system.ts';
+import type { Application } from '../types.ts';
+import { type Client, type Db, definitionOf } from './definition.ts';
+import { editedCommand, faultyMigration, uncheckedEdit } from './episodes.ts';
+import { containment, observerOf } from './observer.ts';
 
 /** Returns a scenario for `npm run sim`. */
 export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode>, judge: Judge): SystemModule {

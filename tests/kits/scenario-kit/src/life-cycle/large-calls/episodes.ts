@@ -1,8 +1,8 @@
 /** Large calls at bad moments. Each episode ends with small calls, which must all succeed. */
 import { between, chance, pick } from '@dsys/core';
-import type { Episode, Member } from '../types.js';
-import { type Caller, expectSmallCalls, expectUpload, machineOf, type StoreOperator, upload } from './steps.js';
-import type { Store, StoreService } from './store.js';
+import type { Episode, Member } from '../types.ts';
+import { type Caller, expectSmallCalls, expectUpload, machineOf, type StoreOperator, upload } from './steps.ts';
+import type { Store, StoreService } from './store.ts';
 
 export type StoreEpisode = Episode<Member & Store, Store>;
 

@@ -1,9 +1,9 @@
 /** The operator's steps that the random episodes and the table of links share. */
 import { pick } from '@dsys/core';
-import { CLIENT } from '../cluster.js';
-import type { Operator } from '../operator.js';
-import type { Member } from '../types.js';
-import type { Store } from './store.js';
+import { CLIENT } from '../cluster.ts';
+import type { Operator } from '../operator.ts';
+import type { Member } from '../types.ts';
+import type { Store } from './store.ts';
 
 export type StoreOperator = Operator<Member & Store, Store>;
 export type Caller = 'leader' | 'follower' | 'client';

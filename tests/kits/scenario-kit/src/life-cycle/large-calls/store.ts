@@ -3,8 +3,8 @@ import { nextUint32 } from '@dsys/core';
 import { type ServiceClient, type ServiceNode, type ServiceProtocol, startSimulated } from '@dsys/core/service';
 import { networkOver, startClient } from '@dsys/core/service/internal';
 import type { ServiceEnv } from '@dsys/sim';
-import { INITIAL_MEMBERS } from '../cluster.js';
-import type { Member } from '../types.js';
+import { INITIAL_MEMBERS } from '../cluster.ts';
+import type { Member } from '../types.ts';
 
 export interface Store {
   get(key: string): Promise<string | null>;

@@ -1,12 +1,12 @@
 /** Simulates a service with calls of up to its size limit, on links that stay narrow after the random faults have ended. */
 import { chance, pick, type Random } from '@dsys/core';
 import type { Judge, ServiceEnv, ServiceRun, ServiceSystem, SystemModule } from '@dsys/sim';
-import { hasBacklog, type LinkShape, type NarrowTransport, narrowed, randomLinks } from '../../narrow-links.js';
-import { AFTER_LOSS, type Allowances } from '../../recovery/index.js';
-import { lifeCycleSystem, NODE_OPTIONS } from '../system.js';
-import type { Application, Member } from '../types.js';
-import { episodesOf, type StoreEpisode } from './episodes.js';
-import type { Store, StoreService, Tuning } from './store.js';
+import { hasBacklog, type LinkShape, type NarrowTransport, narrowed, randomLinks } from '../../narrow-links.ts';
+import { AFTER_LOSS, type Allowances } from '../../recovery/index.ts';
+import { lifeCycleSystem, NODE_OPTIONS } from '../system.ts';
+import type { Application, Member } from '../types.ts';
+import { episodesOf, type StoreEpisode } from './episodes.ts';
+import type { Store, StoreService, Tuning } from './store.ts';
 
 /** The links and options of one run. */
 export interface Setup {

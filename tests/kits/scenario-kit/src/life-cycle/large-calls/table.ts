@@ -1,11 +1,11 @@
 /** Tests a call of the maximum size on lossless links, in virtual time. */
 import { type Judge, NO_FAULTS, reportOf, type ServiceSystem, simulateService } from '@dsys/sim';
 import { expect, test } from 'vitest';
-import { type LinkShape, mbits } from '../../narrow-links.js';
-import { callersOf } from './episodes.js';
-import { type Caller, expectSmallCalls, expectUpload, machineOf, type StoreOperator, upload } from './steps.js';
-import type { StoreService, Tuning } from './store.js';
-import { largeCallsSystem } from './system.js';
+import { type LinkShape, mbits } from '../../narrow-links.ts';
+import { callersOf } from './episodes.ts';
+import { type Caller, expectSmallCalls, expectUpload, machineOf, type StoreOperator, upload } from './steps.ts';
+import type { StoreService, Tuning } from './store.ts';
+import { largeCallsSystem } from './system.ts';
 
 interface Row {
   readonly title: string;

@@ -2,16 +2,16 @@
 import { chance, nextUint32, pick } from '@dsys/core';
 import { NotApplied, type ServiceProtocol, startSimulated } from '@dsys/core/service';
 import { networkOver, startClient } from '@dsys/core/service/internal';
-import { commonEpisodes } from '../episodes.js';
-import { NODE_OPTIONS } from '../system.js';
-import type { Application } from '../types.js';
-import { bursts, MAX_QUEUED_BYTES } from './bursts.js';
-import { type Client, type Db, type first, type LogNode, RELEASES } from './definition.js';
-import { deployment } from './deployment.js';
-import { ledger, liveQueries } from './ledger.js';
-import { machineEpisodes, withMachineFaults } from './machine-faults.js';
-import { failedCommands, HELD_LEVEL, levelRise } from './transactions.js';
-import { agreement, tokens } from './workloads.js';
+import { commonEpisodes } from '../episodes.ts';
+import { NODE_OPTIONS } from '../system.ts';
+import type { Application } from '../types.ts';
+import { bursts, MAX_QUEUED_BYTES } from './bursts.ts';
+import { type Client, type Db, type first, type LogNode, RELEASES } from './definition.ts';
+import { deployment } from './deployment.ts';
+import { ledger, liveQueries } from './ledger.ts';
+import { machineEpisodes, withMachineFaults } from './machine-faults.ts';
+import { failedCommands, HELD_LEVEL, levelRise } from './transactions.ts';
+import { agreement, tokens } from './workloads.ts';
 
 export interface Op {
   readonly f: 'append' | 'get';

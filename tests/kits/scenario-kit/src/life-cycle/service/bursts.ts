@@ -1,9 +1,9 @@
 /** Starts more calls at once than a caller's window and queue can hold, and compares their outcomes with the state. */
 import { chance } from '@dsys/core';
 import { NotApplied } from '@dsys/core/service';
-import { hasCode, type Process } from '../process.js';
-import type { Workload } from '../types.js';
-import type { Client, Db } from './definition.js';
+import { hasCode, type Process } from '../process.ts';
+import type { Workload } from '../types.ts';
+import type { Client, Db } from './definition.ts';
 
 /** About 200 waiting calls. */
 export const MAX_QUEUED_BYTES = 128 * 1_024;

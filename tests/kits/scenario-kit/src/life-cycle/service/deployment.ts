@@ -1,8 +1,8 @@
 /** Deploys the next release member by member, with rollbacks and emptied disks on the way. */
 import { chance, pick, shuffle } from '@dsys/core';
-import type { Operator } from '../operator.js';
-import type { Episode } from '../types.js';
-import { type Client, type Db, RELEASES } from './definition.js';
+import type { Operator } from '../operator.ts';
+import type { Episode } from '../types.ts';
+import { type Client, type Db, RELEASES } from './definition.ts';
 
 type ServiceOperator = Operator<Db, Client>;
 

@@ -1,10 +1,10 @@
 /** Checks that calls, queries and live queries all show one ledger that only grows, whichever release serves them. */
 import { chance } from '@dsys/core';
 import { NotApplied } from '@dsys/core/service';
-import type { Cluster } from '../cluster.js';
-import { hasCode, type Process } from '../process.js';
-import type { Checks, Workload } from '../types.js';
-import { AUTHORS, type Client, type Db, first, last, type Receipt } from './definition.js';
+import type { Cluster } from '../cluster.ts';
+import { hasCode, type Process } from '../process.ts';
+import type { Checks, Workload } from '../types.ts';
+import { AUTHORS, type Client, type Db, first, last, type Receipt } from './definition.ts';
 
 /** The lines that any caller has seen. */
 class SeenLines {

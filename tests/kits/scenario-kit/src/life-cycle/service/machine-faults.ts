@@ -2,9 +2,9 @@
 import { pick, type StateMachine } from '@dsys/core';
 import type { ServiceNodeOptions, ServiceProtocol } from '@dsys/core/service';
 import type { ServiceEnv } from '@dsys/sim';
-import type { Operator } from '../operator.js';
-import type { Episode } from '../types.js';
-import type { Client, Db, LogNode } from './definition.js';
+import type { Operator } from '../operator.ts';
+import type { Episode } from '../types.ts';
+import type { Client, Db, LogNode } from './definition.ts';
 
 interface Faults {
   /** `apply` waits for it. */

@@ -1,9 +1,9 @@
 /** Commands that change the state and then throw, before, during and after a rise of the format level. */
 import { chance, shuffle } from '@dsys/core';
 import { CommandFailed } from '@dsys/core/service';
-import type { Process } from '../process.js';
-import type { Episode, Workload } from '../types.js';
-import { ATTEMPTS, type Client, type Db } from './definition.js';
+import type { Process } from '../process.ts';
+import type { Episode, Workload } from '../types.ts';
+import { ATTEMPTS, type Client, type Db } from './definition.ts';
 
 /** The level of the previous release. */
 export const HELD_LEVEL = 7;

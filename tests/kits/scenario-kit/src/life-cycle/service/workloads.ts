@@ -1,7 +1,7 @@
 /** The guarantees of `replicate()` that the history does not show. */
 import { chance } from '@dsys/core';
-import type { Workload } from '../types.js';
-import type { Client, Db } from './definition.js';
+import type { Workload } from '../types.ts';
+import type { Client, Db } from './definition.ts';
 
 export const agreement: Workload<Db, Client> = {
   invariant: 'all members have the same state',
