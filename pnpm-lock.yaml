@@ -660,9 +660,6 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
-      tsx:
-        specifier: 'catalog:'
-        version: 4.23.18
       vite:
         specifier: 'catalog:'
         version: 8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.18)(yaml@2.9.1)
@@ -1300,9 +1297,6 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
-      tsx:
-        specifier: 'catalog:'
-        version: 4.23.18
       ws:
         specifier: 'catalog:'
         version: 8.23.4
@@ -1661,6 +1655,9 @@ importers:
       redis:
         specifier: 'catalog:'
         version: 6.4.0(@opentelemetry/api@1.10.0)
+      tsx:
+        specifier: 'catalog:'
+        version: 4.23.18
       undici:
         specifier: 'catalog:'
         version: 8.14.1
@@ -1757,9 +1754,6 @@ importers:
       size-limit:
         specifier: 'catalog:'
         version: 14.3.0
-      tsx:
-        specifier: 'catalog:'
-        version: 4.23.18
       typedoc:
         specifier: 'catalog:'
         version: 0.28.20(@typescript/typescript6@6.0.2)
@@ -1784,9 +1778,6 @@ importers:
       tsup:
         specifier: 'catalog:'
         version: 9.0.0(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.36)(tsx@4.23.18)(yaml@2.9.1)
-      tsx:
-        specifier: 'catalog:'
-        version: 4.23.18
       turbo:
         specifier: 'catalog:'
         version: 2.11.20

@@ -30,18 +30,18 @@ const pureTables: Plugin = {
 };
 
 /**
- * esbuild compiles `export * as name from './module.js'` to an object with a getter for each export, so a user's bundler
+ * esbuild compiles `export * as name from './module.ts'` to an object with a getter for each export, so a user's bundler
  * must keep all of them. If the module is an entry point, this leaves the statement for that bundler to resolve. The
  * statement must be in an entry point at the top of `dist`.
  */
 function namespacesOfEntries(entry: Record<string, string>): Plugin {
-  const names = new Map(Object.entries(entry).map(([name, file]) => [resolve(file).replace(/\.ts$/, '.js'), name]));
+  const names = new Map(Object.entries(entry).map(([name, file]) => [resolve(file), name]));
   return {
     name: 'namespaces-of-entries',
     setup(build) {
-      build.onResolve({ filter: /^\./ }, async ({ path, importer }) => {
+      build.onResolve({ filter: /^\./ }, async ({ path, importer, kind }) => {
         const name = names.get(resolve(dirname(importer), path));
-        if (name === undefined) return undefined;
+        if (name === undefined || kind === 'entry-point') return undefined;
         const namespaces = (await readFile(importer, 'utf8')).matchAll(/^export \* as \w+ from '(.+)';$/gm);
         if (![...namespaces].some(([, from]) => from === path)) return undefined;
         return { path: `./${name}.js`, external: true, sideEffects: false };

@@ -76,6 +76,7 @@ function compile(ts, libraries) {
     rootDir: root,
     outDir: dist,
     declaration: true,
+    rewriteRelativeImportExtensions: true,
     verbatimModuleSyntax: true,
     isolatedDeclarations: true,
     noCheck: true,

@@ -6,7 +6,7 @@
  * The trade-off: no leader can be elected while the link or a data center is down, and an acknowledged command may be
  * stored in only one data center.
  *
- *     npx tsx advanced/two-data-centres.ts
+ *     node advanced/two-data-centres.ts
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type BufferedStateMachine, withBufferedSnapshots } from '@dsys/core';

@@ -1,7 +1,7 @@
 /**
  * A hash ring that follows service discovery. Caches join, leave and crash while requests run, and no request fails.
  *
- *     npx tsx hash-ring/discover-caches.ts
+ *     node hash-ring/discover-caches.ts
  *
  * The three hosts share one process here. In production, each calls `openKv`, or `connectKv` if it has no disk.
  */

@@ -2,7 +2,7 @@
  * Reproduces the key placement of existing clients: libmemcached and Redis Cluster. A new service can then run
  * alongside an old one, or replace it, without a cold cache.
  *
- *     npx tsx hash-ring/same-placement.ts
+ *     node hash-ring/same-placement.ts
  */
 import { diff, Ring } from '@dsys/hashring';
 import { compare, evenSlots, keySlot, libmemcachedWeighted, nodesOf, RedisCluster } from '@dsys/hashring/compat';

@@ -1,7 +1,7 @@
 /**
  * Live configuration: every instance keeps a copy of the keys under `config/`, and applies each transaction atomically.
  *
- *     npx tsx key-value/live-config.ts
+ *     node key-value/live-config.ts
  *
  * The two instances share one process here. In production, each calls `openKv`.
  */

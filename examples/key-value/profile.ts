@@ -2,7 +2,7 @@
  * A profile in `@dsys/quorum`, replicated in three cities, is updated on both sides of a partition. Both versions are
  * kept as siblings until the next update merges them with the store's resolver.
  *
- *     npx tsx key-value/profile.ts
+ *     node key-value/profile.ts
  */
 import { testCluster } from '@dsys/quorum/service-testing';
 

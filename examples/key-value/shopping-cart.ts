@@ -2,7 +2,7 @@
  * A shopping cart that is updated on both sides of a partition without losing items. It is a CRDT set in
  * `@dsys/quorum`, replicated in three cities.
  *
- *     npx tsx key-value/shopping-cart.ts
+ *     node key-value/shopping-cart.ts
  */
 import { testCluster } from '@dsys/quorum/service-testing';
 

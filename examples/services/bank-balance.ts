@@ -4,7 +4,7 @@
  *
  * The three branches run in one process. To deploy them, pass the same `state` and `commands` to `replicate()`.
  *
- *     npx tsx services/bank-balance.ts
+ *     node services/bank-balance.ts
  */
 import { testCluster } from '@dsys/raft/service-testing';
 

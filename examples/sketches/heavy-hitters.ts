@@ -2,7 +2,7 @@
  * Finds the most frequent client addresses in the access logs of three web servers, overall and in the last five
  * minutes. Each server fills small sketches, which are then merged.
  *
- *     npx tsx sketches/heavy-hitters.ts
+ *     node sketches/heavy-hitters.ts
  *
  * The log is synthetic: its distribution is skewed, and one address starts a flood near the end. The output shows the
  * exact count next to each estimate.

@@ -1,7 +1,7 @@
 /**
  * An on-disk store that skips unnecessary reads by keeping a Bloom filter for each file.
  *
- *     npx tsx sketches/skip-disk-reads.ts
+ *     node sketches/skip-disk-reads.ts
  *
  * The files are sorted runs, as in a log-structured merge tree. Without filters, a lookup may have to open every file.
  * With the filters in memory, it opens the file that has the key, plus an occasional false positive.

@@ -3,7 +3,7 @@
  * replicas of each key, so per-node counts cannot be summed. Instead, each node fills two mergeable sketches of 12 and
  * 6 kilobytes.
  *
- *     npx tsx sketches/store-figures.ts
+ *     node sketches/store-figures.ts
  */
 import { TopK } from '@dsys/cms';
 import { HyperLogLog } from '@dsys/hll';

@@ -2,7 +2,7 @@
  * Counts unique visitors per page in several worker processes and merges the results, in both the native and the Redis
  * HyperLogLog format.
  *
- *     npx tsx sketches/unique-visitors.ts
+ *     node sketches/unique-visitors.ts
  *
  * Each worker sees part of the requests. A visitor can appear in several workers, so their counts cannot be summed.
  * Merging their sketches gives exactly the sketch of all requests.

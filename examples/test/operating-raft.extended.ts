@@ -15,10 +15,10 @@ const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
 const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
-/** Provides `dsys` and `npx tsx advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
+/** Provides `dsys` and `node advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
 const setup = `
 dsys() { '${process.execPath}' '${programs}/dist/cli.js' "$@"; }
-npx() { shift 2; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
+node() { shift; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
 `;
 beforeAll(async () => {
   writeFileSync(join(programs, 'package.json'), '{ "type": "module", "version": "0.0.0" }');

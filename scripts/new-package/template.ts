@@ -14,7 +14,7 @@ export function packageFiles(name: string, description: string): Record<string, 
     }),
     'tsup.config.ts': "import { library } from '../../tsup.base.ts';\n\nexport default library();\n",
     'vitest.config.ts': "export { default } from '../../vitest.config.ts';\n",
-    'src/index.ts': `/**\n * ${description}\n *\n * @module\n */\nexport { firstIdea } from './first-idea.js';\n`,
+    'src/index.ts': `/**\n * ${description}\n *\n * @module\n */\nexport { firstIdea } from './first-idea.ts';\n`,
     'src/first-idea.ts': PLACEHOLDER_SOURCE,
     'test/first-idea.test.ts': FIRST_TEST,
   };
@@ -29,7 +29,7 @@ export function firstIdea(bytes: Uint8Array): number {
 `;
 
 const FIRST_TEST = `import { expect, test } from 'vitest';
-import { firstIdea } from '../src/index.js';
+import { firstIdea } from '../src/index.ts';
 
 test('counts zero bytes and no others', () => {
   expect(firstIdea(new Uint8Array([0, 1, 0, 255]))).toBe(2);

@@ -1,7 +1,7 @@
 /**
  * Generates the vectors of the latest release, which `test/releases.ts` names, from that release's code.
  *
- *     npx tsx tests/released/make.ts [--only PART]... [--checkout DIRECTORY]
+ *     node tests/released/make.ts [--only PART]... [--checkout DIRECTORY]
  *
  * By default, the release is checked out and installed in a temporary directory. `--checkout` uses an existing,
  * installed checkout instead.

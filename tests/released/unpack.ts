@@ -1,7 +1,7 @@
 /**
  * Unpacks the frozen programs, for reading.
  *
- *     npx tsx tests/released/unpack.ts
+ *     node tests/released/unpack.ts
  */
 import { unpackPrograms } from './test/archive.ts';
 

@@ -64,7 +64,7 @@ function defaultRow(entry: string, files: readonly string[]): Row | undefined {
   const mainFile = posix.relative('examples', main);
   // A folder without `main.ts` holds code that other examples import.
   const isProgram = mainFile === entry || mainFile.endsWith('/main.ts');
-  const command = isProgram ? `\`npx tsx ${mainFile}\`` : '';
+  const command = isProgram ? `\`node ${mainFile}\`` : '';
   return { title: posix.basename(entry), url: urlOf(entry), mainFile, description: '', command };
 }
 
@@ -91,7 +91,7 @@ function instructions(cell: string): string[] {
   const [, command, flags, place] = /^`([^`]+?)(?: \[([^`]+)\])?` ?(.*)$/.exec(cell) ?? [];
   if (command === undefined) return [];
   // With this condition, the packages need no build.
-  const fromSources = command.replace('npx tsx ', 'npx tsx --conditions=@dsys/source ');
+  const fromSources = command.replace('node ', 'node --conditions=@dsys/source ');
   return [
     `Run it ${place || 'in the `examples` folder of your clone'}${flags ? `, optionally with \`${flags}\`` : ''}:`,
     `\`\`\`sh\n${fromSources}\n\`\`\``,

@@ -1,4 +1,4 @@
-/** Runs VitePress's highlighter for `.vitepress/highlighting.ts`. It is JavaScript, because VitePress runs without tsx. */
+/** Runs VitePress's highlighter for `.vitepress/highlighting.ts`. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { createMarkdownRenderer } from 'vitepress';
 

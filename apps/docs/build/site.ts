@@ -1,7 +1,7 @@
 /**
  * Builds the site into `.vitepress/dist`. Packages are read from their sources, and need no build.
  *
- *     tsx build/site.ts [--first | --markdown] [--lenient] [--base PATH] [PACKAGE …]
+ *     node build/site.ts [--first | --markdown] [--lenient] [--base PATH] [PACKAGE …]
  *
  *     --first      build only the guides and demos, into `.vitepress/first`, which `npm start` serves first
  *     --markdown   only generate the Markdown pages
@@ -39,7 +39,7 @@ if (!flags.first) {
 }
 if (!flags.markdown) process.exitCode = buildPages(flags.first ? 'first' : 'dist');
 
-/** Runs VitePress in plain Node.js, because it imports thousands of modules that tsx would transform again. */
+/** Runs VitePress in a process of its own, which gets a larger heap. */
 function buildPages(folder: string): number {
   process.stdout.write('• Building the pages …\n');
   const vitepress = ['node_modules/vitepress/bin/vitepress.js', 'build', '--outDir', `.vitepress/${folder}`];

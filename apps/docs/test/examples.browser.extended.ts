@@ -22,7 +22,7 @@ describeWith([CHROMIUM], 'links to files of the repository', () => {
     await page.click('.language-sh .copy');
     await page.waitForSelector('.copy.copied');
     expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(
-      'npx tsx --conditions=@dsys/source advanced/agree-once/main.ts',
+      'node --conditions=@dsys/source advanced/agree-once/main.ts',
     );
     await close();
   });

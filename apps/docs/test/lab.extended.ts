@@ -78,7 +78,7 @@ describe('the command', () => {
   /** Runs the command as npm does for a user who is in `folder`. */
   function lab(code, ...args) {
     writeFileSync(join(folder, 'my node.js'), code);
-    const node = ['--import=tsx', '--conditions=@dsys/source', 'course/lab/command/main.ts'];
+    const node = ['--conditions=@dsys/source', 'course/lab/command/main.ts'];
     const env = { ...process.env, INIT_CWD: folder };
     return spawnSync(process.execPath, [...node, ...args], { cwd: DOCS, env, encoding: 'utf8' });
   }

@@ -1,7 +1,7 @@
 /**
  * Starts three `node.ts` processes that propose different configurations, then kills one of them and later all of them.
  *
- *     npx tsx advanced/agree-once/main.ts
+ *     node advanced/agree-once/main.ts
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
 /**
  * One of three processes that agree on a configuration, using single-decree Paxos over TCP with a log on disk.
  *
- *     npx tsx advanced/agree-once/node.ts bootstrap n1 data/n1 '{"shards":4}' n1=7101 n2=7102 n3=7103
+ *     node advanced/agree-once/node.ts bootstrap n1 data/n1 '{"shards":4}' n1=7101 n2=7102 n3=7103
  *
  * Each process proposes a configuration and prints the chosen one. Use `bootstrap` for the first start and `restart`
  * afterwards, so that a node that lost its disk cannot vote again as a new node.

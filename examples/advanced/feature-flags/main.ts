@@ -1,7 +1,7 @@
 /**
  * Starts three processes of `node.ts`, changes a feature flag through each of them, and kills one with `kill -9`.
  *
- *     npx tsx advanced/feature-flags/main.ts
+ *     node advanced/feature-flags/main.ts
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,7 +2,7 @@
  * One of three processes that store feature flags, using CASPaxos over TCP, a log on disk and an HTTP API. There is no
  * leader, so any process serves any flag.
  *
- *     npx tsx advanced/feature-flags/node.ts bootstrap n1 data/n1 8101 n1=7101 n2=7102 n3=7103
+ *     node advanced/feature-flags/node.ts bootstrap n1 data/n1 8101 n1=7101 n2=7102 n3=7103
  *
  *     curl localhost:8101/new-checkout                            the flag, or 404
  *     curl -X PUT -d 10% localhost:8101/new-checkout              sets it

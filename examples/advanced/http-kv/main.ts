@@ -1,7 +1,7 @@
 /**
  * Starts three `node.ts` processes, restarts one and kills one, and shows that no increment is applied twice.
  *
- *     npx tsx advanced/http-kv/main.ts [--protocol paxos]
+ *     node advanced/http-kv/main.ts [--protocol paxos]
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

@@ -1,9 +1,9 @@
 /**
  * Runs one node of the service:
  *
- *     npx tsx advanced/http-kv/node.ts bootstrap n1 data/n1 n1=127.0.0.1:7001                         the first, on its own
- *     npx tsx advanced/http-kv/node.ts join n2 data/n2 n1=127.0.0.1:7001 n2=127.0.0.1:7002            then: dsys raft add n2=…
- *     npx tsx advanced/http-kv/node.ts restart n1 data/n1 n1=127.0.0.1:7001                           every other time
+ *     node advanced/http-kv/node.ts bootstrap n1 data/n1 n1=127.0.0.1:7001                         the first, on its own
+ *     node advanced/http-kv/node.ts join n2 data/n2 n1=127.0.0.1:7001 n2=127.0.0.1:7002            then: dsys raft add n2=…
+ *     node advanced/http-kv/node.ts restart n1 data/n1 n1=127.0.0.1:7001                           every other time
  *
  * The default protocol is Raft. For Multi-Paxos, pass `--protocol paxos` to every node on every start.
  *

@@ -2,7 +2,7 @@
  * A closed-loop load generator. Each caller keeps one 256-byte request in flight for the given number of seconds, after
  * a JIT warm-up of the same length. Prints the results as one line of JSON.
  *
- *     npx tsx advanced/lin-kv/load.ts put 64 5 n1=localhost:8101,n2=localhost:8102,n3=localhost:8103
+ *     node advanced/lin-kv/load.ts put 64 5 n1=localhost:8101,n2=localhost:8102,n3=localhost:8103
  */
 import { Client } from './client.ts';
 import { addresses } from './options.ts';

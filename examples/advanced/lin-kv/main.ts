@@ -1,7 +1,7 @@
 /**
  * A linearizable key-value store with two interfaces:
  *
- *     npx tsx advanced/lin-kv/main.ts --help                                      over TCP: README.md starts three
+ *     node advanced/lin-kv/main.ts --help                                      over TCP: README.md starts three
  *     maelstrom test -w lin-kv --bin lin-kv.sh --node-count 3 …          without options but --protocol, under Maelstrom
  */
 import { serveLines } from './maelstrom.ts';

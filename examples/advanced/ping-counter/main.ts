@@ -2,8 +2,8 @@
  * Runs three ping counter nodes in one process. The leader is stopped, the other two continue counting, and the old
  * leader restarts from its disk.
  *
- *     npx tsx advanced/ping-counter/main.ts          over memory
- *     npx tsx advanced/ping-counter/main.ts --tcp    over TCP, on this machine
+ *     node advanced/ping-counter/main.ts          over memory
+ *     node advanced/ping-counter/main.ts --tcp    over TCP, on this machine
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /**
  * Sends requests through the proxy while its backend processes fail and change.
  *
- *     npx tsx hash-ring/load-balancer/main.ts [--seconds 60] [--no-failover]
+ *     node hash-ring/load-balancer/main.ts [--seconds 60] [--no-failover]
  */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';

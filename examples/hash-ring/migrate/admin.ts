@@ -20,7 +20,7 @@ const connect = (address: string) =>
 const SERVER_FIELDS = ['id', 'address', 'weight', 'zone'];
 const CANCEL_SECONDS = 10;
 
-const USAGE = `Usage: npx tsx admin.ts COMMAND [OPTIONS]
+const USAGE = `Usage: node admin.ts COMMAND [OPTIONS]
 
   init             Record the listed servers as the ring that the keys follow today.
   move             Move the keys to the listed servers, or resume that move.

@@ -1,7 +1,7 @@
 /**
  * Measures the cost of a call, and how a move scales with the number of keys. It needs `redis-server`.
  *
- *     npx tsx hash-ring/migrate/bench.ts [KEYS …]
+ *     node hash-ring/migrate/bench.ts [KEYS …]
  */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -1,7 +1,7 @@
 /**
  * Starts four Redis servers, and grows and shrinks a ring while clients increment counters. It needs `redis-server`.
  *
- *     npx tsx hash-ring/migrate/main.ts
+ *     node hash-ring/migrate/main.ts
  */
 import { Ring } from '@dsys/hashring';
 import { startRedis } from '../../servers/server-process.ts';

@@ -2,7 +2,7 @@
  * Posts messages to chat rooms while an instance joins, all restart in turn, and one is killed. No room may use a message
  * number twice. Three instances embed the store, unless you pass the address of an etcd that has no `messages/` keys.
  *
- *     npx tsx hash-ring/rooms/main.ts [ETCD_ADDRESS]
+ *     node hash-ring/rooms/main.ts [ETCD_ADDRESS]
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

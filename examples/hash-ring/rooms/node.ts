@@ -2,7 +2,7 @@
  * One instance of a chat service. `POST /room-7` stores a message and returns its number, on any instance.
  * `GET /ready` is its readiness check.
  *
- *     npx tsx hash-ring/rooms/node.ts '{"id":"a","port":8001,"endpoints":["127.0.0.1:2379"]}'
+ *     node hash-ring/rooms/node.ts '{"id":"a","port":8001,"endpoints":["127.0.0.1:2379"]}'
  *
  * With `dir`, `members` and `api` in place of `endpoints`, it embeds a member of the store.
  */

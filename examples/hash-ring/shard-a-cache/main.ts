@@ -1,7 +1,7 @@
 /**
  * Reads and updates records through the cache while its Redis servers fail and change. It needs `redis-server`.
  *
- *     npx tsx hash-ring/shard-a-cache/main.ts [--seconds 60] [--no-failover]
+ *     node hash-ring/shard-a-cache/main.ts [--seconds 60] [--no-failover]
  */
 import { churn, failover } from '../../servers/churn.ts';
 import { startRedis } from '../../servers/server-process.ts';

@@ -1,7 +1,7 @@
 /**
  * Starts three instances that schedule the same job, and kills one of them in the middle of a run.
  *
- *     npx tsx key-value/cron-job/main.ts
+ *     node key-value/cron-job/main.ts
  */
 import { spawn } from 'node:child_process';
 import { EventEmitter, on, once } from 'node:events';

@@ -2,7 +2,7 @@
  * One of three instances of an application. Each embeds a member of the store and schedules the same job, and each
  * period's run happens on at most one of them.
  *
- *     npx tsx key-value/cron-job/worker.ts n1 data/n1 n1=127.0.0.1:7001 n2=127.0.0.1:7002 n3=127.0.0.1:7003
+ *     node key-value/cron-job/worker.ts n1 data/n1 n1=127.0.0.1:7001 n2=127.0.0.1:7002 n3=127.0.0.1:7003
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openKv, type Run } from '@dsys/kv';

@@ -1,7 +1,7 @@
 /**
  * Takes three processes of an order service through three releases and a rollback, while clients place orders.
  *
- *     npx tsx services/order-service/main.ts
+ *     node services/order-service/main.ts
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';

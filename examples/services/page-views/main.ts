@@ -2,7 +2,7 @@
  * A hash ring routes page views to three collectors, which merge their sketches into a replicated service. Every member
  * and collector is a process. The output is the same on each protocol, although two members are killed in turn.
  *
- *     npx tsx services/page-views/main.ts [--protocol raft|paxos|pbft]
+ *     node services/page-views/main.ts [--protocol raft|paxos|pbft]
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

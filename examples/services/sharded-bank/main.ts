@@ -2,7 +2,7 @@
  * Starts a bank on two shards of three processes. Transfers across the shards keep its total, even if a whole shard
  * crashes.
  *
- *     npx tsx services/sharded-bank/main.ts
+ *     node services/sharded-bank/main.ts
  */
 import { fileURLToPath } from 'node:url';
 import { connectSharded } from '@dsys/raft/shards';

@@ -2,7 +2,7 @@
  * Four mutually distrusting organizations share a ledger. Each runs a PBFT member with its own key. In this example,
  * all four are local processes. `low-level/` has a ledger on `PbftNode`, with WebSockets for clients.
  *
- *     npx tsx services/shared-ledger/main.ts
+ *     node services/shared-ledger/main.ts
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
 /**
  * Runs one organization's member. The command is the same for every start.
  *
- *     npx tsx services/shared-ledger/node.ts cluster.json n1
+ *     node services/shared-ledger/node.ts cluster.json n1
  */
 import { replicate } from '@dsys/pbft/service';
 import { accept, ledger } from './ledger.ts';

@@ -2,7 +2,7 @@
  * Three instances share a Bloom filter, a count-min sketch and a HyperLogLog. Then they deduplicate events across
  * a restart. It needs `redis-server`.
  *
- *     npx tsx sketches/shared-sketches/main.ts
+ *     node sketches/shared-sketches/main.ts
  */
 import { BloomFilter } from '@dsys/bloom';
 import { CountMinSketch } from '@dsys/cms';

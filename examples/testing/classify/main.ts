@@ -1,7 +1,7 @@
 /**
  * Measures the CAP and PACELC class of each store in a simulated network with 25 ms of latency.
  *
- *     npx tsx testing/classify/main.ts
+ *     node testing/classify/main.ts
  */
 import { type Classification, classify } from '@dsys/theorems';
 import { multiPaxosStore, quorumStore, raftStore } from './stores.ts';

@@ -2,7 +2,7 @@
  * Shows that three members of `@dsys/kv` stay linearizable under random faults, and that `stale` reads do not. It needs
  * Linux.
  *
- *     npx tsx testing/kv-under-faults/main.ts [FOLDER FOR REPORTS]
+ *     node testing/kv-under-faults/main.ts [FOLDER FOR REPORTS]
  */
 import { fileURLToPath } from 'node:url';
 import { cluster, type NodeOptions, randomFaults } from '@dsys/chaos';

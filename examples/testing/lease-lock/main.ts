@@ -1,7 +1,7 @@
 /**
  * Searches for a seed that breaks the lock, shrinks the failing run, and shows that fencing tokens fix it.
  *
- *     npx tsx testing/lease-lock/main.ts [--seeds 20]
+ *     node testing/lease-lock/main.ts [--seeds 20]
  */
 import { parseArgs } from 'node:util';
 import { replayService, type SimulationResult, shrinkService, simulateService } from '@dsys/sim';

@@ -2,7 +2,7 @@
  * Shows that a Redis lock loses updates when its holder is paused, and that a fencing token prevents it. It needs
  * `redis-server`.
  *
- *     npx tsx testing/paused-lock/main.ts [FOLDER FOR REPORTS]
+ *     node testing/paused-lock/main.ts [FOLDER FOR REPORTS]
  */
 import { fileURLToPath } from 'node:url';
 import { testLock } from './scenario.ts';

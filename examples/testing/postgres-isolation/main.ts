@@ -1,7 +1,7 @@
 /**
  * Shows the anomalies that each of PostgreSQL's isolation levels permits. It needs PostgreSQL, with `pg_config` on PATH.
  *
- *     npx tsx testing/postgres-isolation/main.ts [FOLDER FOR REPORTS]
+ *     node testing/postgres-isolation/main.ts [FOLDER FOR REPORTS]
  */
 import { startPostgres, testIsolation } from './postgres.ts';
 

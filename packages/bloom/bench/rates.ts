@@ -1,7 +1,7 @@
 /**
  * Measures false positive rates at extreme sizes, with random hashes. `--huge` adds a filter of 360 MB.
  *
- *     tsx bench/rates.ts [--huge]
+ *     node bench/rates.ts [--huge]
  */
 import { randomFillSync } from 'node:crypto';
 import { BloomFilter } from '../src/filter/bloom-filter.ts';

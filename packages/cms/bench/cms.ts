@@ -3,7 +3,7 @@
  * strings of 16 characters, 2,719 × 7 counters (epsilon and delta 0.001), one by one and in batches; then the other
  * structures.
  *
- *     pnpm build && tsx bench/cms.ts [--only TEXT] [--quick] [--json]
+ *     pnpm build && node bench/cms.ts [--only TEXT] [--quick] [--json]
  *
  * Everything runs on one thread and is measured in CPU time, which is less sensitive to other load.
  */

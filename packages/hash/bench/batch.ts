@@ -1,7 +1,7 @@
 /**
  * Compares batched XXH64 in both kernels with calling `xxh64Lanes` in a loop, and with C++ -O3 and libxxhash if g++ is available.
  *
- *     pnpm build && tsx bench/batch.ts [--only TEXT] [--quick] [--json]
+ *     pnpm build && node bench/batch.ts [--only TEXT] [--quick] [--json]
  */
 import { Bench, besideNative, compileFunction, type NativeKeys, native, nativeKeys } from '@dsys/bench-kit';
 import { type Key, xxh64Lanes } from '@dsys/hash';

@@ -1,7 +1,7 @@
 /**
  * The rings of other clients: lookups, construction and changes, compared with npm `hashring` 3.2.0 where there is a peer in JavaScript.
  *
- *     pnpm build && tsx bench/compat.ts [--only TEXT] [--quick] [--json]
+ *     pnpm build && node bench/compat.ts [--only TEXT] [--quick] [--json]
  */
 import { Bench } from '@dsys/bench-kit';
 import { Ring, type RingDialect } from '@dsys/hashring';

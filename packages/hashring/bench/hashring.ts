@@ -3,7 +3,7 @@
  * memory and balance), and measures the effect of `pointsPerNode` and the other strategies. The dialects are measured
  * in `compat.ts`.
  *
- *     pnpm build && tsx bench/hashring.ts [--only TEXT] [--quick] [--json]
+ *     pnpm build && node bench/hashring.ts [--only TEXT] [--quick] [--json]
  *
  * Everything runs on one thread and is measured in CPU time, which is less sensitive to other load on the machine.
  */

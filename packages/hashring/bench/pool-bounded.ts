@@ -1,7 +1,7 @@
 /**
  * The cost of bounded loads in a pool of 500 nodes, compared with plain routing. The calls do no I/O.
  *
- *     pnpm build && tsx bench/pool-bounded.ts [--only idle] [--json]
+ *     pnpm build && node bench/pool-bounded.ts [--only idle] [--json]
  */
 import { Bench } from '@dsys/bench-kit';
 import { openPool } from '@dsys/hashring/pool';

@@ -1,7 +1,7 @@
 /**
  * The cost of `pool.run`, compared with a ring lookup and a direct call on the same connections. It needs `redis-server`.
  *
- *     pnpm build && tsx bench/pool.ts [--only wall] [--json]
+ *     pnpm build && node bench/pool.ts [--only wall] [--json]
  */
 import { spawn } from 'node:child_process';
 import { Bench } from '@dsys/bench-kit';

@@ -3,7 +3,7 @@
  * (16,384), and with C++: 1,000,000 distinct strings of 16 characters, one by one and in batches; then the other
  * operations and the accuracy.
  *
- *     pnpm build && tsx bench/hll.ts [--only TEXT] [--quick] [--json]
+ *     pnpm build && node bench/hll.ts [--only TEXT] [--quick] [--json]
  *
  * Everything runs on one thread and is measured in CPU time, which is less sensitive to other load.
  */

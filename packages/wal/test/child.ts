@@ -1,7 +1,7 @@
 /**
  * A process that appends as fast as possible, and prints each record's number once it is durable. Its standard
  * input takes one command per line; in `load` mode the first line starts it. Run by the tests that kill it:
- * `node --import tsx test/child.ts FOLDER SEGMENT_BYTES`.
+ * `node test/child.ts FOLDER SEGMENT_BYTES`.
  */
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';

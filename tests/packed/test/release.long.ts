@@ -39,7 +39,7 @@ describe('a release', () => {
   const shell = (line: string) => succeed('env', [...environment, 'sh', '-ec', line], { cwd: copy });
   const commit = () => shell('git add --all && git commit --quiet --message release');
   const publish = (variables: string[], flags: string[]) =>
-    program('env', [...environment, ...variables, 'tsx', 'scripts/publish.ts', ...flags], { cwd: copy });
+    program('env', [...environment, ...variables, process.execPath, 'scripts/publish.ts', ...flags], { cwd: copy });
   const release = (...flags: string[]) => publish([], flags);
   const refusal = (text: string) => ({ status: 1, stderr: expect.stringContaining(text) });
 

@@ -11,7 +11,7 @@ type Member = Pick<Awaited<ReturnType<typeof replicateShard>>, 'snapshot' | 'clo
 
 /** Runs `dsys pbft init`, whose certificates never expire, and returns the cluster file. */
 export function initPbft(name: ClusterName): ClusterFile {
-  const program = ['--conditions=@dsys/source', '--import=tsx', 'apps/cli/src/cli.ts', 'pbft', 'init'];
+  const program = ['--conditions=@dsys/source', 'apps/cli/src/cli.ts', 'pbft', 'init'];
   const port = addressOf(name, 'n1').split(':')[1]!;
   const options = ['--local', '4', '--clients', 'alice,bob', '--port', port, '--dir', join(folder, name)];
   execFileSync(process.execPath, [...program, ...options], { cwd: new URL('../../..', import.meta.url) });

@@ -39,7 +39,7 @@ export type Third = 'a' | 'b';
       'dist/one.d.ts': 'export declare const one: 1;\nexport declare function f(): void;\n',
       'dist/two.d.ts': 'export declare const inner: 2;\n',
     };
-    expect(reported("export { one as uno } from './one.js';\nexport * as two from './two.js';\n", more)).toBe(
+    expect(reported("export { one as uno } from './one.ts';\nexport * as two from './two.ts';\n", more)).toBe(
       block('namespace two {', '    const inner: 2;', '}', '', 'const one: 1;', '', 'export { one as uno };'),
     );
   });

@@ -87,7 +87,7 @@ describe('manifests', () => {
 
 describe('imports', () => {
   test.each([
-    ["import { a } from './a.js';"],
+    ["import { a } from './a.ts';"],
     ["import data from '../data.json' with { type: 'json' };"],
     ["import { x } from '@dsys/codec';"],
     ["export type { Key } from '@dsys/hash';"],
@@ -138,14 +138,14 @@ describe('imports', () => {
   });
 
   test('a pure file cannot import a file that does I/O', () => {
-    expect(importing('raft', 'src/log.ts', "import { clock } from './driver/clock.js';")[0]).toContain(
+    expect(importing('raft', 'src/log.ts', "import { clock } from './driver/clock.ts';")[0]).toContain(
       'is pure, and imports',
     );
     expect(importing('raft', 'src/log.ts', "import { Driver } from '@dsys/core/driver';")[0]).toContain(
       'is pure, and imports',
     );
     expect(importing('raft', 'src/driver/node.ts', "import { Driver } from '@dsys/core/driver';")).toEqual([]);
-    expect(importing('raft', 'src/index.ts', "export { RaftNode } from './driver/node.js';")).toEqual([]);
+    expect(importing('raft', 'src/index.ts', "export { RaftNode } from './driver/node.ts';")).toEqual([]);
   });
 
   test("another package's test kit stays out of code that ships", () => {
@@ -159,13 +159,13 @@ describe('imports', () => {
     expect(importing('hashring', 'src/one.ts', "import { Ring } from '@dsys/hashring';")[0]).toContain(
       'imports itself',
     );
-    expect(importing('hashring', 'test/a.test.ts', "import { x } from '../../codec/src/reader.js';")[0]).toContain(
+    expect(importing('hashring', 'test/a.test.ts', "import { x } from '../../codec/src/reader.ts';")[0]).toContain(
       'from outside packages/hashring',
     );
-    expect(importing('hashring', 'src/one.ts', "import { x } from '../test/vectors.js';")[0]).toContain(
+    expect(importing('hashring', 'src/one.ts', "import { x } from '../test/vectors.ts';")[0]).toContain(
       'from outside src',
     );
-    expect(importing('hashring', 'vitest.config.ts', "import { tests } from '../../vitest.base.js';")).toEqual([]);
+    expect(importing('hashring', 'vitest.config.ts', "import { tests } from '../../vitest.base.ts';")).toEqual([]);
   });
 
   test('its tests may run on an example, its sources may not', () => {
@@ -174,12 +174,12 @@ describe('imports', () => {
     expect(importing('core', 'src/world.ts', line)[0]).toContain('from outside packages/core');
   });
 
-  test('a relative import names the file that will be there once it is built', () => {
+  test('a relative import names the source file, so that Node.js can run it', () => {
     expect(importing('hash', 'src/a.ts', "import { b } from './b';")[0]).toContain(
       "imports './b', which names no file",
     );
-    expect(importing('hash', 'src/a.ts', "import { b } from './b.ts';")).toEqual([
-      "packages/hash/src/a.ts:1: imports './b.ts'",
+    expect(importing('hash', 'src/a.ts', "import { one } from './one.js';")).toEqual([
+      "packages/hash/src/a.ts:1: imports './one.js'",
     ]);
     expect(importing('hash', 'src/a.ts', "import { b } from './folder/';")[0]).toContain('names no file');
   });
@@ -187,16 +187,16 @@ describe('imports', () => {
 
 describe('the layers of core', () => {
   test.each([
-    ['src/clients/a.ts', "import { b } from '../service/b.js';"],
-    ['src/clients/deep/a.ts', "import type { B } from '../../service/telemetry/b.js';"],
-    ['src/driver/a.ts', "export { b } from '../service/b.js';"],
+    ['src/clients/a.ts', "import { b } from '../service/b.ts';"],
+    ['src/clients/deep/a.ts', "import type { B } from '../../service/telemetry/b.ts';"],
+    ['src/driver/a.ts', "export { b } from '../service/b.ts';"],
   ])('an import from a higher layer in %s is reported', (file, line) => {
     expect(importing('core', file, line)).toEqual([expect.stringContaining('service/ is built on')]);
   });
 
   test.each([
-    ['src/service/a.ts', "import { b } from '../clients/b.js';"],
-    ['src/clients/a.ts', "import { b } from '../driver/b.js';"],
+    ['src/service/a.ts', "import { b } from '../clients/b.ts';"],
+    ['src/clients/a.ts', "import { b } from '../driver/b.ts';"],
   ])('an import from a lower layer in %s is accepted', (file, line) => {
     expect(importing('core', file, line)).toEqual([]);
   });

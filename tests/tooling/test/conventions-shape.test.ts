@@ -13,7 +13,7 @@ function shape(file: string, code: string): string[] {
 describe('sources', () => {
   test('a welcome comment and exports make an index', () => {
     expect(
-      shape('src/index.ts', "/** Welcome. */\nexport { one } from './one.js';\nexport type * from './two.js';\n"),
+      shape('src/index.ts', "/** Welcome. */\nexport { one } from './one.ts';\nexport type * from './two.ts';\n"),
     ).toEqual([]);
   });
 

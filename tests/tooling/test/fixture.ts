@@ -61,7 +61,7 @@ export function library(name: string, more: Files = {}, manifest: object = {}): 
     },
     'README.md': `# @dsys/${name}\n\n    ${INSTALL_COMMANDS.clone} @dsys/${name}\n`,
     LICENSE: 'MIT\n',
-    'src/index.ts': "export { one } from './one.js';\n",
+    'src/index.ts': "export { one } from './one.ts';\n",
     'src/one.ts': 'export const one: number = 1;\n',
     ...more,
   };

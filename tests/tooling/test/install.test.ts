@@ -12,7 +12,7 @@ describe('install instructions', () => {
   test.each([
     'npm install @dsys/raft',
     'Run `pnpm add -D @dsys/sim`.',
-    'yarn add tsx @dsys/raft',
+    'yarn add fastify @dsys/raft',
     'npm install git+file:///clone',
     'node ../dsys/scripts/add.mjs @dsys/raft',
   ])('"%s" is reported', (line) => {
@@ -20,7 +20,7 @@ describe('install instructions', () => {
   });
 
   test('the documented command, other packages, and the Git URL in the install guide pass', () => {
-    expect(findings('docs/a.md', `${INSTALL_COMMANDS.clone} @dsys/raft\nnpm install tsx\n`)).toEqual([]);
+    expect(findings('docs/a.md', `${INSTALL_COMMANDS.clone} @dsys/raft\nnpm install fastify\n`)).toEqual([]);
     expect(findings('apps/docs/guide/installing.md', '## From a clone\nnpm install git+file:///clone\n')).toEqual([]);
   });
 

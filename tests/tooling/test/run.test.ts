@@ -248,29 +248,29 @@ describe('a partial install', () => {
   }
 
   test('for tarballs has only the build tools and the named packages', async () => {
-    expect(await installOf(['tsx'], 'tarballs', 'out', 'hashring', '@dsys/cli')).toContain(
+    expect(await installOf(['tsup'], 'tarballs', 'out', 'hashring', '@dsys/cli')).toContain(
       '--filter=dsys --filter=@dsys/build-tools --filter=@dsys/hashring... --filter=@dsys/cli... --filter=!./tests/** ',
     );
   });
 
   test('for npm start has the site, without the test kits and the CLI', async () => {
-    expect(await installOf(['tsx'], 'start')).toContain(
+    expect(await installOf(['tsup'], 'start')).toContain(
       '--filter=@dsys/build-tools --filter=@dsys/docs... --filter=!./tests/** --filter=!@dsys/cli ',
     );
   });
 
   test("for tarballs keeps the site's dependencies, and adds the CLI if it is named", async () => {
-    expect(await installOf(['tsx', 'vitepress'], 'tarballs', 'out', 'cli')).toContain(
+    expect(await installOf(['tsup', 'vitepress'], 'tarballs', 'out', 'cli')).toContain(
       '--filter=@dsys/docs... --filter=@dsys/cli... --filter=!./tests/** --prefer-offline',
     );
   });
 
   test.each(['tarballs', 'start'])('for %s does not replace a full install', async (command) => {
-    expect(await installOf(['tsx', 'biome'], command)).not.toContain('--filter');
+    expect(await installOf(['tsup', 'biome'], command)).not.toContain('--filter');
   });
 
   test.each(['new', 'test'])('does not stop %s from installing the rest', async (command) => {
-    expect(await installOf(['tsx', 'vitepress'], command)).toContain('pnpm install --frozen-lockfile --prefer-offline');
+    expect(await installOf(['tsup', 'vitepress'], command)).toContain('pnpm install --frozen-lockfile --prefer-offline');
   });
 });
 

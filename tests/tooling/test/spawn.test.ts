@@ -51,12 +51,6 @@ describe('on Windows', () => {
   });
 });
 
-test('tsx runs TypeScript without a deprecated API of Node.js', async () => {
-  const cwd = folder({ 'main.mts': 'enum Result { ok }\nconsole.log(Result[0]);' });
-  const ended = await program('tsx', ['--throw-deprecation', 'main.mts'], { cwd });
-  expect(ended).toMatchObject({ status: 0, stdout: 'ok\n' });
-});
-
 test('no script starts a process without spawn.mjs', { tags: 'extended' }, () => {
   const repository = readRepository(ROOT);
   const scripts = repository.files.filter((file) => /^scripts\/.*\.(ts|mjs)$/.test(file));

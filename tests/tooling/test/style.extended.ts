@@ -39,7 +39,7 @@ describe('style', () => {
       'src/talks.ts': 'console.log(1);\n',
       'src/lonely.ts': 'export const lonely: number = 1;\n',
     };
-    const index = ['one', 'spaces', 'talks', 'unused'].map((name) => `import './${name}.js';\n`).join('');
+    const index = ['one', 'spaces', 'talks', 'unused'].map((name) => `import './${name}.ts';\n`).join('');
     const findings = await check(
       library('hash', { ...sources, 'src/index.ts': index }, { dependencies: { publint: '^0.3.0' } }),
     );

@@ -35,7 +35,7 @@ function secondDownload(): string {
     'packages/tiny/src/index.ts': '/** The introduction. */\nexport const answer = 42;',
     'main.ts': `
       import { Application, normalizePath } from 'typedoc';
-      import { adaptModel } from './apps/docs/build/typedoc-model.js';
+      import { adaptModel } from './apps/docs/build/typedoc-model.ts';
       const entryPoints = [normalizePath(process.cwd()) + '/packages/*'];
       const app = await Application.bootstrap({ entryPointStrategy: 'packages', entryPoints });
       adaptModel(app);
@@ -52,7 +52,7 @@ function secondDownload(): string {
 test("in a folder with parentheses, the site's TypeDoc reads a package and its introduction", async () => {
   const root = secondDownload();
   rmSync(join(root, 'typedoc.json'));
-  expect(await output(root, 'tsx', 'main.ts')).toContain('The introduction. answer');
+  expect(await output(root, 'node', 'main.ts')).toContain('The introduction. answer');
 });
 
 test('in a folder with parentheses, `npx typedoc` names the character and the remedy', async () => {

@@ -5,7 +5,7 @@ export function codeFor({ r, w, steps }: State): string {
   return [
     "import { runStoreScenario } from '@dsys/theorems';",
     '// One register in each store, 20 lines: examples/testing/classify/stores.ts',
-    "import { quorumStore, raftStore } from './stores.js';",
+    "import { quorumStore, raftStore } from './stores.ts';",
     '',
     `const steps = [${steps.length === 0 ? '' : '\n'}${steps.map((step) => `  ${lineOf(step)},\n`).join('')}];`,
     `for (const store of [quorumStore({ r: ${r}, w: ${w} }), raftStore()]) {`,

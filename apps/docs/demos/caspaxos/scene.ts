@@ -21,7 +21,7 @@ function begin(stage: Stage<CasTypes>): string | null {
 export const casPaxosScene: Scene<CasTypes> = {
   name: 'caspaxos',
   version: 1,
-  from: '../demos/caspaxos/system.js',
+  from: '../demos/caspaxos/system.ts',
   variants: [{ id: 'three', title: 'three nodes', fault: null, system: threeNodes, exported: 'threeNodes' }],
   look: (node) => ({ ...lookOf(registerIn(node)), ...labelsOf(registerIn(node)) }),
   label: ({ parts }) => parts.map(labelOfPart).join(' and '),

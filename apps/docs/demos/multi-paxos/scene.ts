@@ -33,7 +33,7 @@ function begin(stage: Stage<MultiPaxosTypes>): string | null {
 export const multiPaxosScene: Scene<MultiPaxosTypes> = {
   name: 'multi-paxos',
   version: 1,
-  from: '../demos/multi-paxos/system.js',
+  from: '../demos/multi-paxos/system.ts',
   variants: [
     // A follower responds to a candidate only after an election timeout without its leader, so its clock must advance.
     { id: 'three', title: 'three nodes', fault: null, system: threeNodes, exported: 'threeNodes', hasOneClock: true },

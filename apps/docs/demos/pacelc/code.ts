@@ -14,7 +14,7 @@ export function codeFor({ delayMs, afterMs, points }: State): string {
   return [
     "import { classify, runStoreScenario } from '@dsys/theorems';",
     '// One register in each store, 20 lines: examples/testing/classify/stores.ts',
-    "import { quorumStore, raftStore } from './stores.js';",
+    "import { quorumStore, raftStore } from './stores.ts';",
     '',
     "const nodes = ['n1', 'n2', 'n3'];",
     "const steps = [{ write: 'n1' }];",

@@ -42,7 +42,7 @@ function begin(stage: Stage<PaxosTypes>): string | null {
 export const paxosScene: Scene<PaxosTypes> = {
   name: 'paxos',
   version: 1,
-  from: '../demos/paxos/system.js',
+  from: '../demos/paxos/system.ts',
   variants: [
     {
       id: 'three',

@@ -20,7 +20,7 @@ const counted = ({ world }: Stage<Types>): number => world.sometimes()['a ping i
 export const pingScene: Scene<Types> = {
   name: 'ping-counter',
   version: 1,
-  from: '../demos/protocol/system.js',
+  from: '../demos/protocol/system.ts',
   variants: [
     { id: 'right', title: 'the correct protocol', fault: null, system: pings, exported: 'pings' },
     {

@@ -37,7 +37,7 @@ const saved = ({ term, votedFor }: { readonly term: number; readonly votedFor: s
 export const raftScene: Scene<RaftTypes> = {
   name: 'raft',
   version: 1,
-  from: '../demos/raft/system.js',
+  from: '../demos/raft/system.ts',
   variants: [
     {
       id: 'three',

@@ -28,7 +28,7 @@ export interface Completion<V extends ProtocolTypes> {
 }
 
 /**
- * Creates a completion. `notify` is an argument rather than an inline property, because `tsx` and name-preserving
+ * Creates a completion. `notify` is an argument rather than an inline property, because name-preserving
  * bundlers would define its name on every flush, which measured 1% of a busy node's time.
  */
 export const completion = <V extends ProtocolTypes>(

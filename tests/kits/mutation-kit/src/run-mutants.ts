@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import type { Mutant } from './mutation-tests.ts';
 
 /** The result for one mutant. */
@@ -70,12 +69,11 @@ function anchorFault(folder: string, { file, find, replace }: Mutant): string | 
 async function exhibit(folder: string, mutants: readonly Mutant[]): Promise<Exhibited[]> {
   if (mutants.length === 0) return [];
 
-  const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
   const runner = fileURLToPath(new URL('runner.ts', import.meta.url));
   const env: NodeJS.ProcessEnv = { ...process.env };
   for (const name of Object.keys(env)) if (/^(?:VITEST|TEST$)/.test(name)) delete env[name];
 
-  const child = spawn(process.execPath, ['--import', tsx, runner, folder], {
+  const child = spawn(process.execPath, [runner, folder], {
     env,
     detached: true, // A separate process group lets us kill a hung runner with all its workers.
     stdio: ['pipe', 'pipe', 'inherit', 'pipe'],

@@ -138,8 +138,7 @@ export async function describe(
   );
 
   const from = `./${relative(`${io.root}/.sim`, `${io.root}/${place.file}`)}`
-    .replace('./..', '..')
-    .replace(/\.ts$/, '.js');
+    .replace('./..', '..');
   const prefix = place.isInTable ? `systems[${JSON.stringify(name)}].` : '';
   const system = prefix + (options.variant === null ? 'system' : `variants[${JSON.stringify(options.variant)}]`);
   const { isService } = bundle.engine;

@@ -215,7 +215,7 @@ describe('a failing seed', async () => {
     expect(stderr).toContain(`Seed ${seed} failed; shrinking it`);
     expect(stdout).toContain(`Rerun:   npm run sim -- lock --variant by-clock --seed ${seed} --trace --no-shrink\n`);
     expect(stdout).toContain(`npm run sim -- lock --replay ${file} --trace\n`);
-    expect(stdout).toContain("import { variants } from '../packages/lock/sim/system.js';");
+    expect(stdout).toContain("import { variants } from '../packages/lock/sim/system.ts';");
     expect(stdout).toContain(`Shrunk to ${saved().actions.length} actions:`);
     expect(saved().actions.length).toBeLessThanOrEqual(20);
   });

@@ -10,7 +10,7 @@ const checkout = new Checkout({
   'packages/lock/sim/system.ts': `
     import { OPTIONS } from 'SIM/test/systems/all.js';
     import { lock, lockByClock } from 'SIM/test/systems/lock.js';
-    import { isAsked, isFenced, name } from '../src/how.js';
+    import { isAsked, isFenced, name } from '../src/how.ts';
     const { workload, ...idle } = isFenced ? lock : lockByClock;
     export const system = { ...idle, ...(isAsked && { workload }), name: name() };
     export const options = OPTIONS;`,

@@ -1,7 +1,7 @@
 /**
  * Makes `samples.ts` from the ground truth that the packages are tested against: blobs written by the real programs.
  *
- *     tsx demos/explain/data/make-samples.ts        writes the file again, the same text
+ *     node demos/explain/data/make-samples.ts        writes the file again, the same text
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -139,7 +139,7 @@ describeWith([ETCD, ETCDCTL], 'the client with a real etcd', () => {
       await kv.watch({ prefix: '' }).ready;
       await kv.close();
       console.log(process.getActiveResourcesInfo().includes('Timeout') ? 'a timer is left' : 'closed');`;
-    const flags = ['--import=tsx', '--conditions=@dsys/source', '--input-type=module', '--eval', program, etcd.url];
+    const flags = ['--conditions=@dsys/source', '--input-type=module', '--eval', program, etcd.url];
     const { stdout } = await promisify(execFile)(process.execPath, flags, { cwd: import.meta.dirname });
     expect(stdout).toBe('closed\n');
   });
