@@ -111,7 +111,7 @@ export function library(moreEntries: Record<string, string> = {}): ReturnType<ty
     entry,
     format: 'esm',
     platform: 'neutral',
-    target: 'es2024',
+    target: 'es2025',
     sourcemap: true,
     splitting: true,
     clean: true,

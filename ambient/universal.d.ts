@@ -1,6 +1,6 @@
 /**
  * Globals that all supported runtimes (browsers, workers, Node.js, Deno, Bun) provide and ECMAScript does not define.
- * Library sources compile against only ES2024 and this file, so using a Node.js or DOM global in a core is a compile
+ * Library sources compile against only ECMAScript and this file, so using a Node.js or DOM global in a core is a compile
  * error. A test compares these declarations with the Node.js and DOM types.
  *
  * A name that is not a type in every runtime, such as `TextEncoder`, is declared only as a value. Write
@@ -59,8 +59,4 @@ interface Request {
 
 interface Response {
   readonly status: number;
-}
-
-interface SymbolConstructor {
-  readonly asyncDispose: unique symbol;
 }

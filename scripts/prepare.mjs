@@ -71,7 +71,7 @@ function compile(ts, libraries) {
       .map((file) => `${folder}/src/${file.replaceAll('\\', '/')}`),
   );
   const options = {
-    target: ts.ScriptTarget.ES2024,
+    target: ts.ScriptTarget.ES2025,
     module: ts.ModuleKind.ES2022,
     rootDir: root,
     outDir: dist,

@@ -56,7 +56,7 @@ async function bundle(name: string, input: BuildOptions) {
     external: ['@dsys/*', 'node:*', 'vitest', 'fast-check'],
     plugins: [inlineManifests],
     banner: { js: '"use strict";' },
-    target: 'es2024',
+    target: 'es2025',
     // Identifiers stay, because `console.log` prints the names of classes.
     minifyWhitespace: true,
     minifySyntax: true,

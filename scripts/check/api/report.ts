@@ -17,8 +17,8 @@ A change to this file affects users and needs a changeset.`;
 export function apiReports(members: readonly Member[]): Map<string, string> {
   const rootNames = members.flatMap((member) => entryPoints(member).map((entry) => entry.file));
   const program = ts.createProgram(rootNames, {
-    target: ts.ScriptTarget.ES2024,
-    lib: ['lib.es2024.d.ts'],
+    target: ts.ScriptTarget.ES2025,
+    lib: ['lib.esnext.d.ts'],
     types: [],
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,

@@ -119,8 +119,8 @@ function prepare(root: string, folder: string, all: readonly Snippet[]): void {
 
 /** Strict consumer settings, except that snippets may have unused names. */
 const SETTINGS = {
-  target: 'es2024',
-  lib: ['es2024', 'dom', 'dom.iterable'],
+  target: 'es2025',
+  lib: ['es2025', 'dom', 'dom.iterable'],
   types: ['node'],
   module: 'nodenext',
   strict: true,

@@ -38,7 +38,7 @@ function complaints(source: string, surroundings: { lib: string[]; types: string
   const { code, values, types } = inNamespace(source);
   const uses = values.map((name) => `export const value_${name}: typeof Ours.${name} = globalThis.${name};`);
   const objects = types
-    .filter((name) => !LIBRARY_TYPES.has(name) && !name.endsWith('Constructor'))
+    .filter((name) => !name.endsWith('Constructor'))
     .map(
       (name) =>
         `export const type_${name} = (theirs: ${generic(source, name)}): Ours.${generic(source, name)} => theirs;`,
@@ -50,7 +50,7 @@ function complaints(source: string, surroundings: { lib: string[]; types: string
   const options: ts.CompilerOptions = {
     ...surroundings,
     typeRoots: [join(ROOT, 'node_modules/@types')],
-    target: ts.ScriptTarget.ES2024,
+    target: ts.ScriptTarget.ES2025,
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,
     strict: true,
@@ -79,9 +79,6 @@ function hostWithMemory(options: ts.CompilerOptions): ts.CompilerHost {
   return host;
 }
 
-/** Interfaces of ECMAScript's own library that ours adds to. */
-const LIBRARY_TYPES = new Set(['SymbolConstructor']);
-
 /** An interface with type parameters is compared with each of them `any`. */
 function generic(source: string, name: string): string {
   const parameters = new RegExp(`(?:interface|type) ${name}<([^>]*)>`).exec(source)?.[1];
@@ -93,8 +90,8 @@ function generic(source: string, name: string): string {
         .join(', ')}>`;
 }
 
-const NODE = { lib: ['lib.es2024.d.ts'], types: ['node'] };
-const BROWSER = { lib: ['lib.es2024.d.ts', 'lib.esnext.disposable.d.ts', 'lib.dom.d.ts'], types: [] };
+const NODE = { lib: ['lib.es2025.d.ts'], types: ['node'] };
+const BROWSER = { lib: ['lib.es2025.d.ts', 'lib.esnext.disposable.d.ts', 'lib.dom.d.ts'], types: [] };
 
 describe('ambient/universal.d.ts', () => {
   test("agrees with Node's own types", () => {

@@ -270,7 +270,9 @@ describe('a partial install', () => {
   });
 
   test.each(['new', 'test'])('does not stop %s from installing the rest', async (command) => {
-    expect(await installOf(['tsup', 'vitepress'], command)).toContain('pnpm install --frozen-lockfile --prefer-offline');
+    expect(await installOf(['tsup', 'vitepress'], command)).toContain(
+      'pnpm install --frozen-lockfile --prefer-offline',
+    );
   });
 });
 

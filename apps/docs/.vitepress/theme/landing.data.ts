@@ -30,7 +30,7 @@ async function importSources(): Promise<typeof import('@dsys/hash') & typeof imp
     conditions: ['@dsys/source'],
     bundle: true,
     format: 'esm',
-    target: 'es2024',
+    target: 'es2025',
     write: false,
   });
   return import(`data:text/javascript,${encodeURIComponent(outputFiles[0]!.text)}`);

@@ -137,8 +137,7 @@ export async function describe(
     await bundle.engine.events(run),
   );
 
-  const from = `./${relative(`${io.root}/.sim`, `${io.root}/${place.file}`)}`
-    .replace('./..', '..');
+  const from = `./${relative(`${io.root}/.sim`, `${io.root}/${place.file}`)}`.replace('./..', '..');
   const prefix = place.isInTable ? `systems[${JSON.stringify(name)}].` : '';
   const system = prefix + (options.variant === null ? 'system' : `variants[${JSON.stringify(options.variant)}]`);
   const { isService } = bundle.engine;
