@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { serialize } from 'node:v8';
-import { original, replicate } from '@dsys/raft/service';
+import { replicate } from '@dsys/raft/service';
+import { addOrders } from './large-state-orders.ts';
 
 const [id, dir, members, checkIntervalMs] = process.argv.slice(2) as [string, string, string, string];
 
@@ -59,14 +59,7 @@ const db = await replicate({
   state: new Map<string, object>(),
   commands: {
     add(orders, count: number) {
-      for (let i = 0, n = orders.size; i < count; i++, n++)
-        orders.set(`order-${n}`, {
-          id: n,
-          customer: `customer-${n}`,
-          status: 'open',
-          createdAt: this.now,
-          cents: 7 * n,
-        });
+      addOrders(orders, count, this.now);
     },
   },
 });
@@ -91,7 +84,6 @@ function longestOwnTurnMs(): number {
 const jobs = {
   add: (count: number) => db.call.add(count),
   snapshot: () => timed(() => db.snapshot({ timeoutMs: 600_000 })),
-  serialize: () => timed(() => db.read((state) => serialize(original(state)).length, { stale: true })),
   /** Returns the duration of the next check. */
   async check() {
     for (const end = performance.now() + 120_000; checksMs.length === 0; await sleep(20))

@@ -2,16 +2,18 @@
  * Measures `replicate()` with a `Map` of records of five fields: `--records 1000000 --rounds 10`.
  *
  * Three processes with the default timeouts each take a snapshot and check their state in every round. Then a follower
- * loses its disk and installs a snapshot. `v8.serialize` runs last, because it blocks for long enough to cause an
- * election. The exit code is 1 if a figure misses its target.
+ * loses its disk and installs a snapshot. `v8.serialize` blocks for long enough to cause an election, so this process
+ * runs it on an equal `Map` after the members have stopped. The exit code is 1 if a figure misses its target.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { serialize } from 'node:v8';
 import { median } from '@dsys/bench-kit';
 import { freePort } from '@dsys/machine-kit/ports';
+import { addOrders, type Orders } from './large-state-orders.ts';
 import type { Jobs } from './large-state-process.ts';
 
 const { values } = parseArgs({
@@ -74,6 +76,19 @@ async function load(): Promise<void> {
   for (const member of members) await member.kill();
 }
 
+/** Returns the median processor time of `v8.serialize` for the members' state, in milliseconds. */
+function timeSerialize(): number {
+  const orders: Orders = new Map();
+  addOrders(orders, records, Date.now());
+  const timesMs = Array.from({ length: 3 }, () => {
+    const start = process.cpuUsage();
+    serialize(orders);
+    const { user, system } = process.cpuUsage(start);
+    return (user + system) / 1_000;
+  });
+  return median(timesMs);
+}
+
 try {
   await load();
   const members = await Promise.all(IDS.map((id) => start(id, CHECK_INTERVAL_MS)));
@@ -99,8 +114,8 @@ try {
   if (all.some(({ size, hasDiverged }) => hasDiverged || size !== records + rounds))
     throw new Error('the states differ');
 
-  const serializeMs: number[] = [];
-  for (let i = 0; i < 3; i++) serializeMs.push((await leader.run('serialize')).cpuMs);
+  for (const kill of kills) await kill();
+  const serializeMs = timeSerialize();
 
   const snapshotCpuMs = median(snapshots.map(({ cpuMs }) => cpuMs));
   const growth = (kind: 'heap' | 'rss') => Math.max(...reports.map(({ peak }, i) => peak[kind] / atRest[i]![kind]));
@@ -110,7 +125,7 @@ try {
   print('longest turn with the install, without GC (ms)', Math.max(...all.map(({ ownTurnMs }) => ownTurnMs)), 50);
   print('longest turn, with GC (ms)', Math.max(...all.map(({ turnMs }) => turnMs)));
   print('snapshot, processor time (ms)', snapshotCpuMs);
-  print('snapshot / v8.serialize', snapshotCpuMs / median(serializeMs), 5);
+  print('snapshot / v8.serialize', snapshotCpuMs / serializeMs, 5);
   print('snapshot until durable, wall time (ms)', median(snapshots.map(({ wallMs }) => wallMs)));
   print('check, wall time (ms)', median(checksMs));
   print('start on an empty disk, wall time (ms)', installed.startMs);
