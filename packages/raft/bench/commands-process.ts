@@ -1,6 +1,6 @@
 /** One variant of `commands.ts`. It answers each message with the processor time per call of one round, in µs. */
 import { pathToFileURL } from 'node:url';
-import { type State, WORKLOADS } from './commands-workloads.ts';
+import { DECLINED, type State, WORKLOADS } from './commands-workloads.ts';
 
 type Service = typeof import('../src/entry-points/service.ts');
 type Testing = typeof import('../src/entry-points/service-testing.ts');
@@ -22,13 +22,14 @@ const REPLAYED_CALLS = 200_000;
 const PATIENT = { timeoutMs: 300_000 };
 
 const [title, folder, library] = process.argv.slice(2) as [string, string, 'dsys' | 'immer'];
-const { kind, state, run } = WORKLOADS[title]!;
+const { kind, sketch, state, run } = WORKLOADS[title]!;
 const built = (name: string): Promise<unknown> => import(pathToFileURL(`${folder}/dist/${name}.js`).href);
+const Sketch = sketch && (await import(pathToFileURL(`${folder}/../${sketch[0]}`).href))[sketch[1]];
 
 async function plainVariant(): Promise<Variant> {
   const { original = <T>(part: T): T => part } = (await built('service')) as Partial<Service>;
   const apply = (root: Root, call: number): unknown => run(root, call, original as <T>(part: T) => T);
-  return { fill: (root) => void Object.assign(root, state()), command: apply, query: apply };
+  return { fill: (root) => void Object.assign(root, state(Sketch)), command: apply, query: apply };
 }
 
 async function immerVariant(): Promise<Variant> {
@@ -36,7 +37,7 @@ async function immerVariant(): Promise<Variant> {
   enableMapSet();
   return {
     fill(root) {
-      root.frozen = freeze(state() as State, true);
+      root.frozen = freeze(state(Sketch) as State, true);
     },
     command(root, call) {
       let result: unknown;
@@ -54,6 +55,7 @@ const { testCluster } = (await built('service-testing')) as Testing;
 const cluster = await testCluster({
   members: kind === 'small' ? ['n1', 'n2', 'n3'] : ['n1'],
   state: {} as Root,
+  ...(Sketch && { types: { sketch: Sketch } }),
   commands: { fill, command },
   queries: { query },
   checkIntervalMs: 0,
@@ -66,10 +68,15 @@ const db = cluster.member(cluster.member('n1').leader!).with(PATIENT);
 const callers = kind === 'small' || kind === 'replay' ? 64 : 1;
 let calls = 0;
 
+function ignoreDeclined(error: Error): void {
+  if (!error.message.includes(DECLINED)) throw error;
+}
+
 async function makeCalls(count: number): Promise<void> {
   const end = calls + count;
   const caller = async (): Promise<void> => {
-    while (calls < end) await (kind === 'query' ? db.query.query(calls++) : db.call.command(calls++));
+    while (calls < end)
+      await (kind === 'query' ? db.query.query(calls++) : db.call.command(calls++).catch(ignoreDeclined));
   };
   await Promise.all(Array.from({ length: callers }, caller));
 }

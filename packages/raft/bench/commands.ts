@@ -2,21 +2,23 @@
  * Measures the processor time of commands and queries through the public API, including the call itself:
  * `--baseline CHECKOUT --only scan --rounds 7`.
  *
- * The baseline is a built checkout without transactions. Immer runs inside the baseline's commands, as it would for a user
- * who wants them undone. Each variant has its own process, and they take turns.
+ * The baseline is another built checkout. `--immer CHECKOUT` names one without transactions, in whose commands Immer runs as
+ * it would for a user who wants them undone. Each variant has its own process, and they take turns.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { alternate, median, packageFolders, ratioSpread, type Side } from '@dsys/bench-kit';
 import { WORKLOADS } from './commands-workloads.ts';
 
 const text = { type: 'string' } as const;
 const flag = { type: 'boolean' } as const;
-const { values } = parseArgs({ options: { baseline: text, only: text, rounds: text, quick: flag, help: flag } });
+const options = { baseline: text, immer: text, only: text, rounds: text, quick: flag, help: flag };
+const { values } = parseArgs({ options });
 const rounds = Number(values.rounds ?? (values.quick ? 1 : 7));
 if (values.help || !(rounds >= 1)) {
-  console.log('Options: --baseline CHECKOUT (needed for the comparisons), --only REGEXP, --rounds N, --quick');
+  console.log('Options: --baseline CHECKOUT, --immer CHECKOUT, --only REGEXP, --rounds N, --quick');
   process.exit(values.help ? 0 : 2);
 }
 
@@ -62,9 +64,13 @@ console.log('| Workload | Time | Time ÷ baseline | Time ÷ Immer |\n| --- | --:
 for (const [title, { isDrafted }] of Object.entries(WORKLOADS).filter(([title]) => only.test(title))) {
   const variants = [[ours, 'dsys']];
   if (baseline !== undefined) variants.push([baseline, 'dsys']);
-  if (baseline !== undefined && isDrafted) variants.push([baseline, 'immer']);
+  const hasImmer = values.immer !== undefined && isDrafted;
+  if (hasImmer) variants.push([resolve(values.immer!, 'packages/raft'), 'immer']);
 
-  const [own, plain, immer] = (await timesOf(title, variants)) as [number[], number[]?, number[]?];
+  const times = await timesOf(title, variants);
+  const own = times[0]!;
+  const plain = baseline === undefined ? undefined : times[1];
+  const immer = hasImmer ? times.at(-1) : undefined;
   const ratioTo = (other: readonly number[] | undefined): string => (other ? ratioSpread(own, other) : '');
   console.log(`| ${title} | ${duration(own)} | ${ratioTo(plain)} | ${ratioTo(immer)} |`);
 }
