@@ -1,4 +1,7 @@
-/** Merges the packages' changelogs into one page. Changesets repeats a change in each package, and the page has it once. */
+/**
+ * Merges the changelogs into one page. Changesets repeats a change in each of its packages, and the page has it once. The
+ * changelog in the repository's root has the changes to all packages.
+ */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { moved } from './manual.ts';
@@ -27,7 +30,10 @@ outline: 2
 # Changelog
 
 All packages share one version. Changes to \`core\` also affect the protocols and stores that run on it.
-[Upgrading](../guide/upgrading.md) has the procedure, and the steps from the previous release.`;
+[Upgrading](../guide/upgrading.md) has the procedure, and the steps from the previous release. For releases before 0.12.0, run
+\`git show bb70c458a:packages/NAME/CHANGELOG.md\` in a clone.`;
+
+const ROOT_FOLDER = '.';
 
 interface Change {
   readonly version: string;
@@ -44,7 +50,7 @@ export function changelogPage(changelogs: ReadonlyMap<string, string> = readChan
   versions.sort((a, b) => b.localeCompare(a, 'en', { numeric: true }));
 
   const item = ({ packages, text }: Change): string =>
-    `- **${packages.length === changelogs.size ? 'All packages' : packages.join(', ')}:** ${text}`;
+    `- **${packages.includes(ROOT_FOLDER) ? 'All packages' : packages.join(', ')}:** ${text}`;
 
   const blocks = [INTRODUCTION];
   for (const version of versions) {
@@ -62,13 +68,15 @@ function readChangelogs(): Map<string, string> {
   const folders = ['packages', 'apps']
     .flatMap((parent) => entriesOf(parent).map((name) => `${parent}/${name}`))
     .filter((folder) => existsSync(join(ROOT, folder, 'CHANGELOG.md')));
-  return new Map(folders.map((folder) => [folder, readText(`${folder}/CHANGELOG.md`)]));
+  return new Map([ROOT_FOLDER, ...folders].map((folder) => [folder, readText(posix.join(folder, 'CHANGELOG.md'))]));
 }
 
 function changesIn(folder: string, markdown: string): Change[] {
   const changes: Change[] = [];
   for (const release of moved(markdown, folder, 'reference').split(/^## /m).slice(1)) {
     const [version = ''] = release.split('\n');
+    if (!/^\d/.test(version)) continue;
+
     for (const section of release.slice(version.length).split(/^(?=### )/m)) {
       const [line = '', heading] = /^### (.*)/.exec(section) ?? [];
       if (!HEADINGS.has(heading))

@@ -8,9 +8,10 @@ function releasesOf(changelogs: Record<string, string>): string[] {
 
 test('each change appears once with its packages, and the newest release comes first', () => {
   const lines = releasesOf({
-    'packages/a': '# a\n## 0.10.0\n## 0.9.0\n### Patch Changes\n- Shared.\n  - A detail.\n- Everywhere.\n',
-    'packages/b': '# b\n## 0.9.0\n### Minor Changes\n- Shared.\n  - A detail.\n### Patch Changes\n- Everywhere.\n',
-    'apps/c': '# c\n## 0.10.0\n### Patch Changes\n- Newer.\n## 0.9.0\n### Patch Changes\n- Everywhere.\n',
+    '.': '# All\nAn introduction.\n## 0.9.0\n### Patch Changes\n- Everywhere.\n',
+    'packages/a': '# a\n## 0.10.0\n## 0.9.0\n### Patch Changes\n- Shared.\n  - A detail.\n',
+    'packages/b': '# b\n## 0.9.0\n### Minor Changes\n- Shared.\n  - A detail.\n',
+    'apps/c': '# c\n## 0.10.0\n### Patch Changes\n- Newer.\n## Other changes\nSee elsewhere.\n',
   });
   expect(lines).toEqual([
     '## 0.10.0',
