@@ -385,9 +385,9 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C37',
     sentence: 'An outvoted member is excluded only after it has returned the results of the same batch.',
-    file: 'src/service/member/replica.ts',
-    find: 'onReport: () => this.onReport(),',
-    replace: 'onReport: () => void clock.nextTurn(() => this.onReport()),',
+    file: 'src/service/member/local-state.ts',
+    find: 'quarantine.onReport();\n      checks.onReport();',
+    replace: 'clock.nextTurn(() => (quarantine.onReport(), checks.onReport()));',
     killedBy: ['../../tests/service/test/divergence-guarantees.test.ts'],
     regression: 'C37: a call that follows the reports',
   },
@@ -404,8 +404,8 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C39',
     sentence: 'A member takes a snapshot of a replay that it has not verified yet.',
-    file: 'src/service/member/replica.ts',
-    find: ' || this.checks.isUnverified?.() === true',
+    file: 'src/service/member/check-relay.ts',
+    find: ' || this.observer.isUnverified?.() === true',
     replace: '',
     killedBy: ['../../tests/service/test/divergence-guarantees.test.ts'],
     regression: 'C39: an edited replay takes no snapshot',

@@ -6,7 +6,7 @@ import * as raftShards from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
 import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../packages/core/src/service/cluster/founders-level.ts';
-import { Replica } from '../../../packages/core/src/service/member/replica.ts';
+import * as replicas from '../../../packages/core/src/service/member/replica.ts';
 import { bank } from '../sharded-bank.ts';
 import { clusterAtLevel, holdLevel, OLD_WIRE_VERSION } from './old-level.ts';
 import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
@@ -201,8 +201,8 @@ describe.each(IDS)('while the founder %s has not opened its log', (late) => {
       levels.push(formatLevel);
       raised.open();
     };
-    const { start } = Replica;
-    const delayed = vi.spyOn(Replica, 'start').mockImplementation(async (protocol, parts) => {
+    const start = replicas.startReplica;
+    const delayed = vi.spyOn(replicas, 'startReplica').mockImplementation(async (protocol, parts) => {
       if (parts.settings.id === late) await raised.opened;
       return start(protocol, parts);
     });

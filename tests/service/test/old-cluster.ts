@@ -5,7 +5,7 @@ import { encodeRecords as encodeRaftRecords } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
 import { beforeAll, describe, vi } from 'vitest';
-import { StateSerializer } from '../../../packages/core/src/replicated/state-serializer.ts';
+import { CheckRelay } from '../../../packages/core/src/service/member/check-relay.ts';
 import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.ts';
 import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.ts';
 import { firstConfiguration } from '../../../packages/raft/src/driver/options.ts';
@@ -23,9 +23,9 @@ const identityOf = ({ cluster, id }: Founder) => ({ cluster, group: 0, id, incar
 export function startClustersAt(index: number): () => void {
   // A member refuses snapshots until it has verified its replay. The empty state of a founder needs no verification.
   let writers = 0;
-  const { attach } = StateSerializer.prototype;
-  const serializer = vi.spyOn(StateSerializer.prototype, 'attach').mockImplementation(function (host) {
-    attach.call(this, { ...host, isUnverified: () => writers === 0 && host.isUnverified() });
+  const { isUnverified } = CheckRelay.prototype;
+  const relay = vi.spyOn(CheckRelay.prototype, 'isUnverified').mockImplementation(function (this: CheckRelay) {
+    return writers === 0 && isUnverified.call(this);
   });
 
   async function writeSnapshot({ storage, stateMachine }: Founder) {
@@ -72,7 +72,7 @@ export function startClustersAt(index: number): () => void {
   });
 
   return () => {
-    for (const spy of [serializer, raft, paxos]) spy.mockRestore();
+    for (const spy of [relay, raft, paxos]) spy.mockRestore();
   };
 }
 

@@ -153,9 +153,10 @@ describe('at format level 7, a view', () => {
 describe('at format level 7, original()', () => {
   test('opens no object, and the records that it returns stay shared when they are stored again', () => {
     const records = Array.from({ length: 10 }, (_, n) => ({ n }));
-    const runner = level7RunnerOf({ list: records, first: records[0] });
     const opened: number[] = [];
-    runner.onLargeScan = (_, cost) => opened.push(cost.openedObjects);
+    const runner = level7RunnerOf({ list: records, first: records[0] }, undefined, {
+      onLargeScan: (_, cost) => opened.push(cost.openedObjects),
+    });
 
     call(runner, (state) => void (state.list = original(state.list).filter(({ n }) => n < 2)));
     expect(call(runner, (state) => [state.list.length, state.list[0] === state.first])).toEqual([2, true]);

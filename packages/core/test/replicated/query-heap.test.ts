@@ -9,10 +9,8 @@ const stateOf = () => ({ bytes: new Uint8Array(256 * 8_192), list: [{}, {}], que
 
 const scan = ({ bytes, list }) => bytes.length > 0 && [...list].length;
 
-function withFullHeap(runner = runnerOf(stateOf(), TYPES)) {
-  runner.hasHeapRoom = () => false;
-  return runner;
-}
+const withFullHeap = (state: object = stateOf(), create = runnerOf) =>
+  create(state, TYPES, { hasHeapRoom: () => false });
 
 describe('if the heap is nearly full', () => {
   test('a large query fails, and names original()', () => {
@@ -24,7 +22,7 @@ describe('if the heap is nearly full', () => {
   });
 
   test('a query that copies large instances fails too', () => {
-    const runner = withFullHeap(runnerOf([new Queue(['x'.repeat(256 * 8_192)]), {}], TYPES));
+    const runner = withFullHeap([new Queue(['x'.repeat(256 * 8_192)]), {}]);
     expect(() => runner.read((list) => [...list].length)).toThrow('would exhaust the heap');
   });
 
@@ -42,15 +40,14 @@ describe('if the heap is nearly full', () => {
   });
 
   test('a query that PBFT has ordered fails, except at version 5, where it can change the state', () => {
-    const runners = [withFullHeap(), withFullHeap(level7RunnerOf(stateOf(), TYPES))];
+    const runners = [withFullHeap(), withFullHeap(stateOf(), level7RunnerOf)];
     const kinds = runners.map((runner) => runner.execute('scan', null, scan)[0]);
     expect(kinds).toEqual([RESULT_KIND.threw, RESULT_KIND.value]);
   });
 });
 
 test('a query checks the heap only once for many objects', () => {
-  const runner = runnerOf(stateOf(), TYPES);
   let checks = 0;
-  runner.hasHeapRoom = () => ++checks > 0;
+  const runner = runnerOf(stateOf(), TYPES, { hasHeapRoom: () => ++checks > 0 });
   expect([runner.read(scan), checks]).toEqual([2, 1]);
 });

@@ -1,19 +1,19 @@
 /** A runner of transactions without a log. */
-import { CommandRunner } from '../../src/replicated/command-runner.ts';
+import { CommandRunner, type RunnerHost } from '../../src/replicated/command-runner.ts';
 import { handlersOf } from '../../src/replicated/definition.ts';
 import { decodeCallResult } from '../../src/replicated/log-format.ts';
 import { encodeValue } from '../../src/values/values.ts';
 
 export const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
 
-export function runnerOf(state: object, types?: object): CommandRunner {
-  const runner = level7RunnerOf(state, types);
+export function runnerOf(state: object, types?: object, host?: RunnerHost): CommandRunner {
+  const runner = level7RunnerOf(state, types, host);
   runner.hasFullUndo = true;
   return runner;
 }
 
-export function level7RunnerOf(state: object, types?: object): CommandRunner {
-  const runner = new CommandRunner(handlersOf({ types, state: {}, commands: { unused: () => 0 } }), 2 ** 24);
+export function level7RunnerOf(state: object, types?: object, host?: RunnerHost): CommandRunner {
+  const runner = new CommandRunner(handlersOf({ types, state: {}, commands: { unused: () => 0 } }), 2 ** 24, host);
   runner.state = state;
   runner.isTransactional = true;
   return runner;

@@ -27,10 +27,9 @@ class SlowClock extends ManualClock {
 /** Returns a serializer for a state of 3 MB, and counts its slices. */
 function sliced() {
   const owner = { state: new Map(Array.from({ length: 3_000 }, (_, id) => [id, { id, note: 'x'.repeat(1_000) }])) };
-  const serializer = new StateSerializer(owner);
   const count = { slices: 0 };
   const clock = new SlowClock();
-  serializer.attach({
+  const serializer = new StateSerializer(owner, undefined, {
     clock,
     slicer: () => new TimeSlicer(clock, undefined),
     onProgress: () => count.slices++,

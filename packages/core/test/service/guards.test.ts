@@ -17,8 +17,14 @@ function forwardedCall(sendResult = 'queued') {
   const clock = new ManualClock();
   let receive!: (from: string, frame: Uint8Array) => void;
   const channel = { self: 'n1', send: () => sendResult, receive: (onFrame: typeof receive) => (receive = onFrame) };
-  const forwarder = new Forwarder(channel as never, clock, ORIGIN);
-  forwarder.attach({} as never);
+  const forwarder = new Forwarder(channel as never, {
+    node: {} as never,
+    clock,
+    origin: ORIGIN,
+    refusal: () => null,
+    timeoutCause: () => null,
+    isMigrationDue: () => false,
+  });
   forwarder.setLeader('n2');
   const outcome = forwarder
     .submit(COMMAND, { atMs: 60_000, signal: undefined })

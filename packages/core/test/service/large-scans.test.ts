@@ -7,8 +7,8 @@ import { call, runnerOf } from '../replicated/runner.ts';
 
 function loggingRunnerOf(state: object) {
   const lines: object[] = [];
-  const runner = runnerOf(state, TYPES);
-  runner.onLargeScan = largeScanLog('n1', (_, message, fields) => void lines.push({ message, ...fields }));
+  const onLargeScan = largeScanLog('n1', (_, message, fields) => void lines.push({ message, ...fields }));
+  const runner = runnerOf(state, TYPES, { onLargeScan });
   return { runner, lines };
 }
 
@@ -29,9 +29,10 @@ describe('large-scan', () => {
   });
 
   test('learns from the transaction which type has disabled original(), and counts long byte arrays', () => {
-    const { runner } = loggingRunnerOf({ queue: new Queue(), bytes: new Uint8Array(2_560) });
     const costs: unknown[] = [];
-    runner.onLargeScan = (_, { hidingType, openedObjects }) => void costs.push([hidingType, openedObjects]);
+    const runner = runnerOf({ queue: new Queue(), bytes: new Uint8Array(2_560) }, TYPES, {
+      onLargeScan: (_, { hidingType, openedObjects }) => void costs.push([hidingType, openedObjects]),
+    });
     runner.read((state) => original(state).bytes.length);
     expect(costs).toEqual([['queue', 12]]);
   });

@@ -60,7 +60,7 @@ test('the replacement of a state pauses after each recorded batch, so that the p
     apply: (entries: readonly { index: number }[]) => [steps.push(`apply ${entries[0]!.index}`)],
     async restore() {},
   };
-  const replaceable = new ReplaceableMachine(machine as never, { onReplaced() {} } as never);
+  const replaceable = new ReplaceableMachine(machine as never, { onReplaced() {} } as never, () => undefined);
   replaceable.open();
   replaceable.startRecording();
   for (const index of [1, 2]) await replaceable.apply([{ index } as never]);

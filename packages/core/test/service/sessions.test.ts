@@ -22,8 +22,21 @@ function memberWith(sessionKey: string) {
   const clock = new ManualClock();
   const clientCommands = new CallQueue(new Admission(clock), { maxCalls: 1 });
   const caller = { sizeRefusal: () => null };
-  const replica = { clusterId: 'c', clock, clientCommands, runner: null, caller, forwarder: { submit }, registry };
-  const listener = listenerOf({ settings: { name: 'shop', id: 'n1' }, replica, isReady: true } as unknown as Responder);
+  const replica = {
+    clusterId: 'c',
+    clock,
+    clientCommands,
+    runner: null,
+    caller,
+    forwarder: { submit },
+    quarantine: {},
+    registry,
+  };
+  const listener = listenerOf({
+    settings: { name: 'shop', id: 'n1' },
+    running: { replica },
+    isReady: true,
+  } as unknown as Responder);
   async function send(command: SessionCommand, ticket: Uint8Array = new Uint8Array(0)) {
     const body = { type: 'submit', clusterId: 'c', command: encodeCommand(command), ticket, timeoutMs: 1_000 } as const;
     const request = encodeRequest({ cluster: 'shop', to: 'n1', ...body });

@@ -48,22 +48,32 @@ const HANDOVER_MS = 5_000;
 /** Space in a command for the encoding of its operations, and for metadata. */
 const COMMAND_OVERHEAD_BYTES = 2 ** 20;
 
-/** @param checkAddress - Throws if the network cannot use a new member's address. */
-export function startEmbedded(
-  settings: KvSettings,
-  environment: shared.ServiceEnvironment,
-  checkAddress?: (address: string) => void,
-): Starting {
+/** The sockets of a member. One in memory has none. */
+interface Host {
+  /** Throws if the network cannot use a new member's address. */
+  checkAddress(address: string): void;
+  serveAdmin(node: RaftNode): void;
+}
+
+export function startEmbedded(settings: KvSettings, environment: shared.ServiceEnvironment, host?: Host): Starting {
   const { clock, random } = environment;
   const local = new LocalStore(settings, clock, random() * 2 ** 20 + (random() % 2 ** 20));
   const maxCommandBytes = settings.maxRequestBytes + COMMAND_OVERHEAD_BYTES;
   const stateCheck = new HashCheck(local);
-  const member = new shared.Member<RaftNode>(
+  const warningSources: Embedded['warningSources'] = new Set();
+  const member: shared.Member<RaftNode> = new shared.Member(
     { ...settings, maxCommandBytes, checkIntervalMs: null, stateCheck, application: local.machine },
     environment,
+    {
+      parts: [{ warnings: () => [...warningSources].flatMap((source) => source()) }],
+      prepareHandover: () => started.then((embedded) => embedded.prepareHandover()),
+      onAwaitingRepair: (running) =>
+        host?.serveAdmin(shared.adminViewOf(shared.serviceOf(member, running, host.checkAddress))),
+    },
   );
 
-  const assemble = (replica: shared.Replica<RaftNode>): Embedded => {
+  const assemble = (running: shared.RunningMember<RaftNode>): Embedded => {
+    const { replica } = running;
     const isExcluded = (): boolean => replica.quarantine.isExcluded;
     // The leases in a store that has diverged may be wrong, so its member neither renews nor expires them.
     const leadingTerm = (): number => (replica.leader === replica.id && !isExcluded() ? replica.node.leadingTerm() : 0);
@@ -84,8 +94,6 @@ export function startEmbedded(
       shared.withSignal(clock, { atMs: Math.min(atMs, clock.now() + HANDOVER_MS), signal }, (over) =>
         Promise.race([timers.checkpointAll(), shared.whenAborted(over)]),
       );
-
-    member.prepareHandover = prepareHandover;
 
     // A leader that is being removed steps down as soon as the new configuration commits.
     replica.events.on('members', (members) => {
@@ -109,15 +117,14 @@ export function startEmbedded(
     });
 
     proposer.counts.observe(replica.metrics);
-    const warningSources = new Set([() => quotaWarnings(backend.status(), settings.history === null)]);
-    member.furtherWarnings = () => [...warningSources].flatMap((source) => source());
+    warningSources.add(() => quotaWarnings(backend.status(), settings.history === null));
 
-    member.tasks.add(TICK_MS, timers);
-    member.tasks.add(TICK_MS, { tick: () => local.reclaim(), isPending: () => local.isReclaimPending });
+    replica.tasks.add(TICK_MS, timers);
+    replica.tasks.add(TICK_MS, { tick: () => local.reclaim(), isPending: () => local.isReclaimPending });
 
     const compaction = settings.history && new AutoCompaction(settings.history, settings.quotaBytes);
     let isCompacting = false;
-    member.tasks.add(TICK_MS, {
+    replica.tasks.add(TICK_MS, {
       async tick() {
         const revision = compaction?.target(local.store, clock.now()) ?? null;
         isCompacting = revision !== null && replica.leader === replica.id;
@@ -131,11 +138,12 @@ export function startEmbedded(
       stateCheck.cancel();
       local.watches.close(shared.interrupted('closed'));
     });
-    const service = shared.serviceOf(member, replica, checkAddress);
+    const service = shared.serviceOf(member, running, host?.checkAddress);
     return { backend, service, replica, clock, settings, nonce, warningSources, prepareHandover };
   };
 
-  return { member, started: member.start(RaftNode).then(assemble) };
+  const started: Promise<Embedded> = member.start(RaftNode).then(assemble);
+  return { member, started };
 }
 
 function falseIfExpected(error: unknown): false {

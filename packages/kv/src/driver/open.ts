@@ -72,10 +72,8 @@ async function startMember(options: KvOptions | InMemoryOptions): Promise<KvMemb
 
   const settings = settingsOf(given);
   const host = await sharedTcp.openHost<RaftNode>(settings, given, operatorListener);
-  const { member, started } = startEmbedded(settings, host, host.checkAddress);
+  const { member, started } = startEmbedded(settings, host, host);
   host.reportHealth(() => member.health());
-  member.onAwaitingRepair = (replica) =>
-    host.serveAdmin(shared.adminViewOf(shared.serviceOf(member, replica, host.checkAddress)));
 
   try {
     const embedded = await started;

@@ -2,7 +2,7 @@
 import { maskMessage } from '@dsys/codec';
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue, ServiceHealth } from '@dsys/core/service';
-import { type CommandRunner, type MetricSet, observeHealth, programmingErrorLog } from '@dsys/core/service/internal';
+import { type MetricSet, observeHealth, programmingErrorLog, type RunnerHost } from '@dsys/core/service/internal';
 import { UPGRADE_VERSION } from '../codec/limits.ts';
 import type { PbftNode } from '../driver/pbft-node.ts';
 import { OUTVOTED_REMEDY, STORED_CONSTANT_REMEDY } from './remedies.ts';
@@ -53,7 +53,7 @@ const divergenceHint = ({ formatVersion }: PbftNode): string =>
     : 'Snapshots include the results of commands, which must not depend on the Node.js version, time zone or locale.';
 
 /** Refusals are logged too, at level `debug`, because a client gets no message on which the members disagree. */
-export function errorLog(node: string, log: Log, clock: Clock): CommandRunner['onError'] {
+export function errorLog(node: string, log: Log, clock: Clock): NonNullable<RunnerHost['onError']> {
   const logProgrammingError = programmingErrorLog(node, log, clock);
   return (command, thrown, original) => {
     log('debug', 'a call threw an error', { node, command, error: `${thrown.name}: ${maskMessage(thrown.message)}` });

@@ -107,10 +107,11 @@ export class MemberProcess {
     env.signal.addEventListener('abort', () => site.running.delete(id));
     void this.followOperator();
     try {
-      const replica = await site.repairs.start(env, member, RaftNode, () => {
+      const running = await site.repairs.start(env, member, RaftNode, () => {
         if (this.isExcluded) env.note(INVARIANTS.serving, `${id} sends its snapshot while it is excluded`);
       });
-      const service = serviceOf(member, replica);
+      const { replica } = running;
+      const service = serviceOf(member, running);
       const connections = connectionsOf(env, site, withLoopback(network, id, member));
       this.observe(replica);
       service.on('closed', ({ error }) => error && this.onFailure(error));

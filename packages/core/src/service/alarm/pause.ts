@@ -6,17 +6,21 @@
 import type { HealthIssue } from '../../driver/telemetry/health.ts';
 import { NotApplied } from '../../replicated/errors.ts';
 import type { Deadline } from '../deadline.ts';
-import type { Task } from '../member/background-tasks.ts';
+import type { BackgroundTasks } from '../member/background-tasks.ts';
 import type { LogAccess } from '../member/log-access.ts';
+import type { Part } from '../member/part.ts';
 import type { Settings } from '../options.ts';
 
 /** The parts of a member that a pause uses. */
 export interface PauseContext extends Pick<LogAccess, 'registry' | 'system' | 'trySystem'> {
   readonly family: string;
   readonly settings: Pick<Settings, 'application' | 'pauseAlarm'>;
+  readonly tasks: Pick<BackgroundTasks, 'add'>;
 }
 
-export class AlarmPause implements Task {
+const RETRY_MS = 100;
+
+export class AlarmPause implements Part {
   private readonly context: PauseContext;
   /** Whether the option has paused the alarm on this member, and the log does not have that pause yet. */
   private isLocal: boolean;
@@ -30,13 +34,11 @@ export class AlarmPause implements Task {
     return this.isLocal || this.context.registry().isAlarmPaused;
   }
 
-  isPending(): boolean {
-    return this.isLocal;
-  }
-
-  async tick(): Promise<void> {
-    if (!this.isPending()) return;
-    if (await this.context.trySystem({ type: 'setAlarmPaused', isPaused: true })) this.isLocal = false;
+  /** Puts the option's pause in the log. If the first attempt fails, the start goes on, and a task retries. */
+  start(): Promise<void> | undefined {
+    if (this.context.settings.pauseAlarm !== true) return undefined;
+    const retry = { tick: () => this.logPause(), isPending: () => this.isLocal };
+    return this.logPause().then(() => this.context.tasks.add(RETRY_MS, retry));
   }
 
   async pause(deadline: Deadline): Promise<void> {
@@ -54,6 +56,11 @@ export class AlarmPause implements Task {
     if (!this.isPaused) return [];
     const remedy = `call resumeAlarm(), or run dsys ${this.context.family} resume-alarm`;
     return [{ code: 'alarm-paused', detail: `The alarm is paused. To resume it, ${remedy}.` }];
+  }
+
+  private async logPause(): Promise<void> {
+    if (!this.isLocal) return;
+    if (await this.context.trySystem({ type: 'setAlarmPaused', isPaused: true })) this.isLocal = false;
   }
 
   private checkService(method: string): void {

@@ -4,6 +4,7 @@
  * A restored member keeps asking the members that it lists for as long as it is alone. Nothing is recorded, because both
  * clusters may have served calls: the member that stops must be able to start in isolation, so that its data can be read.
  */
+import type { Part } from '../member/part.ts';
 import type { Settings } from '../options.ts';
 import { configuredMembers, type ServiceNode } from '../protocol.ts';
 import type { DiskRecord } from './disk-record.ts';
@@ -18,15 +19,22 @@ interface RestoredMember {
   readonly settings: Pick<Settings, 'id' | 'members' | 'log'>;
   readonly clusterId: string;
   readonly node: ServiceNode;
+  readonly sender: Sender;
 }
+
+export const restoreGuardOf = (member: RestoredMember): Part => ({
+  intervalMs: 1_000,
+  start: () => checkOnlyRestore(member, 'starting'),
+  tick: () => checkOnlyRestore(member, 'serving'),
+  isPending: () => true,
+});
 
 /**
  * Throws if this member must give way to another cluster that serves calls. A member that is starting always does. Of
  * two that serve, the one with further members continues, or else the one with the lower ID.
  */
-export async function checkOnlyRestore(
-  { settings: { id, members, log }, clusterId, node }: RestoredMember,
-  sender: Sender,
+async function checkOnlyRestore(
+  { settings: { id, members, log }, clusterId, node, sender }: RestoredMember,
   stage: 'starting' | 'serving',
 ): Promise<void> {
   if (configuredMembers(node).length > 1) return;

@@ -9,6 +9,7 @@ import type { Checksum } from '../../replicated/registry.ts';
 import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../../replicated/repairs.ts';
 import { deadlineIn, pause, withSignal } from '../deadline.ts';
 import type { LogAccess } from '../member/log-access.ts';
+import type { Part } from '../member/part.ts';
 import { durableSnapshot, type SnapshotContext } from '../member/snapshots.ts';
 import type { StateCheck } from '../member/state-check.ts';
 import type { ServiceNode } from '../protocol.ts';
@@ -35,7 +36,8 @@ const ANNOUNCEMENT_MS = 500;
 /** Maximum timeout of a step after failures, in report timeouts. The backoff ends with the member's readmission. */
 const MAX_BACKOFF_FACTOR = 4;
 
-export class Repair {
+export class Repair implements Part {
+  readonly intervalMs = 250;
   private readonly context: RepairContext;
   private readonly checks: Pick<StateCheck, 'reportTimeoutMs'>;
   /** Failed steps since the last readmission or choice. They lengthen the timeouts, and select the next donor. */

@@ -25,12 +25,10 @@ export class ReplaceableMachine implements StateMachine {
   isRestoring = false;
   /** Whether the state may be older than the node's applied index. */
   isReplacing = false;
-  /** Ends the initial wait. Call it once the member listens for the node's failure, which the first entry can cause. */
-  open: () => void = () => undefined;
-  /** Can delay or refuse the completion of a snapshot, after which the protocol compacts its log. */
-  beforeCompaction: () => Promise<void> | undefined = () => undefined;
   private readonly machine: StateMachine;
   private readonly quarantine: Guard;
+  private readonly beforeCompaction: () => Promise<void> | undefined;
+  private readonly opened = Promise.withResolvers<void>();
   /** Pending while the machine is in use. It never rejects. */
   private busy: Promise<void> | null = null;
   /** Whether the state is a peer's snapshot, whose predecessor was kept. It bounds the files of a member that keeps lagging. */
@@ -38,10 +36,17 @@ export class ReplaceableMachine implements StateMachine {
   /** All batches after the index `from`. */
   private recording: { readonly from: number; readonly batches: (readonly Entry[])[] } | null = null;
 
-  constructor(machine: StateMachine, quarantine: Guard) {
+  /** @param beforeCompaction - Can delay or refuse the completion of a snapshot, after which the protocol compacts its log. */
+  constructor(machine: StateMachine, quarantine: Guard, beforeCompaction: () => Promise<void> | undefined) {
     this.machine = machine;
     this.quarantine = quarantine;
-    void this.occupy(new Promise<void>((resolve) => (this.open = resolve)));
+    this.beforeCompaction = beforeCompaction;
+    void this.occupy(this.opened.promise);
+  }
+
+  /** Ends the initial wait. Call it once the member listens for the node's failure, which the first entry can cause. */
+  open(): void {
+    this.opened.resolve();
   }
 
   apply(entries: readonly Entry[]): ReturnType<StateMachine['apply']> {

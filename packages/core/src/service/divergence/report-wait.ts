@@ -7,6 +7,7 @@
  */
 import type { Clock } from '../../driver/time/clock.ts';
 import type { LogAccess } from '../member/log-access.ts';
+import type { Part } from '../member/part.ts';
 import type { StateCheck } from '../member/state-check.ts';
 import type { ServiceNode } from '../protocol.ts';
 import { differ, tally } from './majority.ts';
@@ -22,13 +23,13 @@ export interface ReportWaitContext extends Pick<LogAccess, 'registry' | 'sync'> 
   >;
 }
 
-export class ReportWait {
+/** It starts once the member has caught up, because a later check may have settled one in its replay. */
+export class ReportWait implements Part {
   private readonly context: ReportWaitContext;
   private readonly checks: Pick<StateCheck, 'reportTimeoutMs'>;
   /** The start of the wait. A new check does not restart it, because frequent checks would postpone the decision forever. */
   private sinceMs: number | null = null;
 
-  /** Create it once the member has caught up, because a later check may have settled one in its replay. */
   constructor(context: ReportWaitContext, checks: Pick<StateCheck, 'reportTimeoutMs'>) {
     this.context = context;
     this.checks = checks;

@@ -15,7 +15,7 @@ import { onAbort } from '../deadline.ts';
 export interface Task {
   /** Makes one attempt at the work, if there is any. The ticks of one task never overlap. */
   tick(): Promise<void> | void;
-  /** Whether the task must keep ticking without an event. */
+  /** Whether the task must keep ticking without an event. One that measures time always returns true. */
   isPending?(): boolean;
   /** Returns the time at which the task has work without an event, or infinity. It is read after each tick. */
   dueAtMs?(): number;
@@ -58,11 +58,6 @@ export class BackgroundTasks {
     const scheduled = { task, intervalMs, atMs: NEVER, isRunning: false, needsTick: true };
     this.all.push(scheduled);
     this.schedule(scheduled);
-  }
-
-  /** Adds a task that never sleeps, because it measures time or looks for the absence of events. */
-  repeat(intervalMs: number, tick: Task['tick']): void {
-    this.add(intervalMs, { tick, isPending: () => true });
   }
 
   /** Schedules a tick of every task. It is cheap enough to call for each log entry. */

@@ -13,13 +13,13 @@ import { CLOSING_CHECK_MS } from './state-check.ts';
 const PING_INTERVAL_MS = 20;
 
 /** It never rejects. The member's signal, which aborts next, ends the requests that remain. */
-export function checkBeforeClose(replica: Replica, sender: Sender): Promise<void> {
+export function checkBeforeClose(replica: Replica): Promise<void> {
   return closingStep(replica.clock, CLOSING_CHECK_MS, (deadline) =>
-    Promise.race([checkState(replica, deadline), untilNoMajority(replica, sender)]),
+    Promise.race([checkState(replica, deadline), untilNoMajority(replica)]),
   ).catch(() => undefined);
 }
 
-function untilNoMajority({ id, node }: Replica, sender: Sender): Promise<void> {
+function untilNoMajority({ id, node, sender }: Replica): Promise<void> {
   const voters = node.status().members?.voters ?? [];
   let serving = voters.length;
 

@@ -11,12 +11,11 @@
  *
  * `docs/decisions/0109-leader-down-hint.md` has the reasons.
  */
-import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
 import { onAbort } from '../deadline.ts';
-import type { ServiceNode } from '../protocol.ts';
-import type { BackgroundTasks } from './background-tasks.ts';
+import { onMessages } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
 
 type Message =
   /** It always has version 1. `maxVersion` is the highest version in which the leader may respond. */
@@ -32,13 +31,7 @@ const MESSAGES = f.kinds<Message>('message', {
 /** The query is repeated because frames can be lost, and because a leader can move to a new epoch. */
 const QUERY_INTERVAL_MS = 1_000;
 
-/** The parts of a member that failover uses. */
-interface FailoverContext {
-  readonly node: Pick<ServiceNode, 'on' | 'status' | 'leaseFreeEpoch' | 'hintLeaderDown'>;
-  readonly leader: NodeId | null;
-  readonly tasks: Pick<BackgroundTasks, 'add'>;
-  readonly signal: AbortSignal;
-}
+type FailoverContext = Pick<Replica, 'leader' | 'node' | 'signal' | 'tasks'>;
 
 /** Runs until the member stops. Over a transport that cannot detect a lost peer, it only answers queries. */
 export function runFailover(member: FailoverContext, channel: Transport): void {
@@ -46,12 +39,11 @@ export function runFailover(member: FailoverContext, channel: Transport): void {
   let declaration: { readonly leader: NodeId; readonly epoch: readonly number[] } | null = null;
   const send = (to: NodeId, message: Message) => channel.send(to, f.encodeVersioned(MESSAGES, VERSION, message));
 
-  channel.receive((from, frame) => {
-    const message = decode(frame);
-    if (message?.type === 'query') {
+  onMessages(channel, MESSAGES, VERSION, (from, message) => {
+    if (message.type === 'query') {
       const epoch = node.leaseFreeEpoch?.();
       if (epoch) send(from, { type: 'leaseFree', epoch });
-    } else if (message !== null && from === member.leader) {
+    } else if (from === member.leader) {
       declaration = { leader: from, epoch: message.epoch };
     }
   });
@@ -77,13 +69,4 @@ export function runFailover(member: FailoverContext, channel: Transport): void {
   node.on('role', query);
   tasks.add(QUERY_INTERVAL_MS, { tick: query, isPending: needsDeclaration });
   query();
-}
-
-function decode(frame: Uint8Array): Message | null {
-  try {
-    return f.decodeVersioned(MESSAGES, VERSION, frame);
-  } catch (error) {
-    if (isDecodeError(error)) return null;
-    throw error;
-  }
 }

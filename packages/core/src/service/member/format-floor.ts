@@ -12,31 +12,30 @@
  * `docs/decisions/0084-format-levels.md` has the reasons.
  */
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.ts';
 import { MIN_FORMAT_LEVEL } from '../../replicated/format-level.ts';
 import { memberIn } from '../../replicated/registry.ts';
 import type { LevelReply } from '../../replicated/wire-format.ts';
 import { FULL_VALUES_LEVEL } from '../../values/value-format.ts';
-import { type Answer, askAll, mergePeers, type Sender } from '../cluster/peer-queries.ts';
+import { type Answer, askAll, mergePeers } from '../cluster/peer-queries.ts';
 import type { WaitLog } from '../cluster/wait-log.ts';
 import { deadlineIn, pause, withSignal } from '../deadline.ts';
-import type { Settings } from '../options.ts';
-import { configuredMembers, type ServiceNode } from '../protocol.ts';
-import type { LogAccess } from './log-access.ts';
+import { configuredMembers } from '../protocol.ts';
+import type { Replica } from './replica.ts';
 
-/** The parts of a member that raising the level uses. */
-export interface FloorContext extends Pick<LogAccess, 'registry' | 'trySystem'> {
-  readonly id: NodeId;
-  readonly leader: NodeId | null;
-  readonly clusterId: string;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly sender: Sender;
-  /** Time without a response after which a member counts as down, in milliseconds. */
-  readonly silenceMs: number;
-  readonly settings: Pick<Settings, 'log' | 'maxFormatLevel'>;
-  readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
-}
+export type FloorContext = Pick<
+  Replica,
+  | 'clock'
+  | 'clusterId'
+  | 'id'
+  | 'leader'
+  | 'node'
+  | 'registry'
+  | 'sender'
+  | 'settings'
+  | 'signal'
+  | 'silenceMs'
+  | 'trySystem'
+>;
 
 /** A member that holds the level back. */
 type Holder = LevelReply & { readonly id: NodeId };

@@ -8,11 +8,12 @@
  *
  * Time is counted in ticks, so that a pause of the process is not mistaken for lag.
  */
-import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/telemetry/health.ts';
-import type { ServiceNode, ServiceNodeStatus } from '../protocol.ts';
+import type { ServiceNodeStatus } from '../protocol.ts';
+import { onMessages } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
 import { STALL_TICK_MS } from './stall-detector.ts';
 
 /** `lagMs` is 0 when the follower has caught up. */
@@ -32,11 +33,7 @@ const MAX_HISTORY_TICKS = 2_400;
 
 const REMEDY = 'Unless it is catching up after a start or an outage, give it a faster link or disk, or write less';
 
-/** The parts of a member that the monitor uses. */
-interface LagContext {
-  readonly node: Pick<ServiceNode, 'status'>;
-  readonly leader: NodeId | null;
-}
+type LagContext = Pick<Replica, 'leader' | 'node'>;
 
 interface Lag {
   readonly lagMs: number;
@@ -57,7 +54,9 @@ export class LagMonitor {
   constructor(context: LagContext, channel: Pick<Transport, 'send' | 'receive'>) {
     this.context = context;
     this.channel = channel;
-    channel.receive((from, frame) => this.receive(from, frame));
+    onMessages(channel, REPORTS, VERSION, (from, { lagMs }) => {
+      if (from === context.leader) this.own = lagMs === 0 ? null : { leader: from, lagMs, atMs: this.nowMs };
+    });
   }
 
   /** Call it every `STALL_TICK_MS`. */
@@ -112,16 +111,6 @@ export class LagMonitor {
   /** The bulk lane lets the report pass the entries that are queued for the follower. */
   private report(to: NodeId, lagMs: number): void {
     this.channel.send(to, f.encodeVersioned(REPORTS, VERSION, { type: 'lag', lagMs }), 'bulk');
-  }
-
-  private receive(from: NodeId, frame: Uint8Array): void {
-    if (from !== this.context.leader) return;
-    try {
-      const { lagMs } = f.decodeVersioned(REPORTS, VERSION, frame);
-      this.own = lagMs === 0 ? null : { leader: from, lagMs, atMs: this.nowMs };
-    } catch (error) {
-      if (!isDecodeError(error)) throw error;
-    }
   }
 }
 

@@ -14,15 +14,13 @@
  *
  * `docs/decisions/0145-avoid-leadership.md` has the reasons.
  */
-import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.ts';
-import { memberIn, type Registry } from '../../replicated/registry.ts';
+import { memberIn } from '../../replicated/registry.ts';
 import { MAX_MEMBERS } from '../../replicated/wire-format.ts';
-import type { Settings } from '../options.ts';
-import type { ServiceNode } from '../protocol.ts';
-import type { Task } from './background-tasks.ts';
+import type { Part } from './part.ts';
+import { onMessages } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
 
 interface Offer {
   readonly type: 'offer';
@@ -45,7 +43,6 @@ const MESSAGES = f.kinds<Message>('message', {
   pong: { kind: 4, fields: {} },
 });
 
-export const OFFER_INTERVAL_MS = 1_000;
 const MIN_ACCEPTANCES = 15;
 /**
  * Bound of the backoff, which is 16 minutes of offers. It is long because a voter that has failed tends to fail again.
@@ -54,25 +51,16 @@ const MAX_ACCEPTANCES = 960;
 /** Time without an attempt after which the backoff ends. */
 const RESET_MS = 3_600_000;
 
-/** The parts of a replica that the return uses. */
-interface ReturnContext {
-  readonly id: NodeId;
-  readonly leader: NodeId | null;
-  readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
-  readonly clock: Pick<Clock, 'now'>;
-  /** At least twice the longest election timeout. */
-  readonly silenceMs: number;
-  readonly settings: Pick<Settings, 'avoidLeadership' | 'log'>;
-  registry(): Registry;
-}
+type ReturnContext = Pick<Replica, 'clock' | 'id' | 'leader' | 'node' | 'registry' | 'settings' | 'silenceMs'>;
 
 /** The parts of the replica's member that the return uses. */
-interface ReturnHost {
+export interface ReturnHost {
   health(): { readonly ready: boolean };
   prepareHandover(): Promise<void>;
 }
 
-export class LeaderReturn implements Task {
+export class LeaderReturn implements Part {
+  readonly intervalMs = 1_000;
   private readonly context: ReturnContext;
   private readonly host: ReturnHost;
   private readonly channel: Pick<Transport, 'send' | 'receive'>;
@@ -93,14 +81,14 @@ export class LeaderReturn implements Task {
     this.context = context;
     this.host = host;
     this.channel = channel;
-    channel.receive((from, frame) => this.receive(from, frame));
+    onMessages(channel, MESSAGES, VERSION, (from, message) => this.receive(from, message));
   }
 
   isPending(): boolean {
     return this.context.leader === this.context.id;
   }
 
-  /** Call it every `OFFER_INTERVAL_MS`, and only on a member with `avoidLeadership`. */
+  /** Call it only on a member with `avoidLeadership`. The others merely respond to offers. */
   async tick(): Promise<void> {
     const accepted = this.acceptances;
     this.round++;
@@ -147,15 +135,7 @@ export class LeaderReturn implements Task {
     await node.transferLeadership(to, {}).catch(() => undefined);
   }
 
-  private receive(from: NodeId, frame: Uint8Array): void {
-    let message: Message;
-    try {
-      message = f.decodeVersioned(MESSAGES, VERSION, frame);
-    } catch (error) {
-      if (isDecodeError(error)) return;
-      throw error;
-    }
-
+  private receive(from: NodeId, message: Message): void {
     switch (message.type) {
       case 'offer':
         return this.onOffer(from, message);

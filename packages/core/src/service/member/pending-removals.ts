@@ -11,16 +11,15 @@
  * - An operator who gives up and removes the faulty voter instead would unblock the first removal, and lose both voters.
  *   That second removal is refused if it would leave a single voter.
  */
-import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
 import type { HealthIssue } from '../../driver/telemetry/health.ts';
-import type { Clock } from '../../driver/time/clock.ts';
 import { memberIn } from '../../replicated/registry.ts';
 import { MAX_MEMBERS, NAME } from '../../replicated/wire-format.ts';
 import { type ConfiguredMember, configuredMembers, type ServiceNode } from '../protocol.ts';
-import type { Task } from './background-tasks.ts';
-import type { LogAccess } from './log-access.ts';
+import type { Part } from './part.ts';
+import { onMessages } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
 
 type Message = { readonly type: 'waiting'; readonly voters: readonly NodeId[] };
 
@@ -31,17 +30,9 @@ const MESSAGES = f.kinds<Message>('message', {
 
 const REPORT_INTERVAL_MS = 1_000;
 
-/** The parts of a member that the tracker uses. */
-interface RemovalContext extends Pick<LogAccess, 'registry'> {
-  readonly id: NodeId;
-  readonly leader: NodeId | null;
-  readonly clock: Clock;
-  /** Time after which a pending removal is overdue, in milliseconds. */
-  readonly silenceMs: number;
-  readonly node: Pick<ServiceNode, 'status' | 'cancelChange'>;
-}
+type RemovalContext = Pick<Replica, 'clock' | 'id' | 'leader' | 'node' | 'registry' | 'silenceMs'>;
 
-export class PendingRemovals implements Task {
+export class PendingRemovals implements Part {
   private readonly context: RemovalContext;
   private readonly channel: Pick<Transport, 'send' | 'receive'>;
   /** The pending removals, and when this member first saw each. */
@@ -57,7 +48,9 @@ export class PendingRemovals implements Task {
   constructor(context: RemovalContext, channel: Pick<Transport, 'send' | 'receive'>) {
     this.context = context;
     this.channel = channel;
-    channel.receive((from, frame) => this.receive(from, frame));
+    onMessages(channel, MESSAGES, VERSION, (from, { voters }) => {
+      if (from === context.leader) this.waitingFor = voters;
+    });
   }
 
   /** Applies these rules to `node.changeMembers`, with which applications and the admin API bypass the registry. */
@@ -189,14 +182,5 @@ export class PendingRemovals implements Task {
     this.waitingFor = this.voterIds().filter((voter) => lagging.some((follower) => follower.id === voter));
     const frame = f.encodeVersioned(MESSAGES, VERSION, { type: 'waiting', voters: this.waitingFor });
     for (const member of configuredMembers(node)) if (member.id !== id) this.channel.send(member.id, frame);
-  }
-
-  private receive(from: NodeId, frame: Uint8Array): void {
-    if (from !== this.context.leader) return;
-    try {
-      this.waitingFor = f.decodeVersioned(MESSAGES, VERSION, frame).voters;
-    } catch (error) {
-      if (!isDecodeError(error)) throw error;
-    }
   }
 }

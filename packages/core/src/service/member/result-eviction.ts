@@ -7,29 +7,22 @@
  * Guarantee: no command runs twice. The keep-alive raises the session's `firstUnanswered` above the dropped results, and the
  * table never applies a command below that number. The caller reports such a retry as `OutcomeUnknown`.
  */
-import type { Clock } from '../../driver/time/clock.ts';
 import { encodeCommand } from '../../sessions/commands.ts';
 import type { CachedResults } from '../../sessions/table.ts';
 import { deadlineIn } from '../deadline.ts';
-import type { Forwarder } from './forwarder.ts';
+import type { Part } from './part.ts';
+import type { Replica } from './replica.ts';
 
-export const EVICTION_TICK_MS = 1_000;
 /** Twice the default timeout, so the caller has usually stopped retrying. A new leader counts from the start. */
 const IDLE_MS = 60_000;
 const MAX_IDLE_BYTES = 8 * 2 ** 20;
 const MAX_TOTAL_BYTES = 256 * 2 ** 20;
 const ATTEMPT_MS = 2_000;
 
-/** The parts of a member that eviction uses. */
-export interface EvictionContext {
-  readonly id: string;
-  readonly leader: string | null;
-  readonly clock: Clock;
-  readonly machine: { cachedResults(): CachedResults[] };
-  readonly forwarder: Pick<Forwarder, 'submit'>;
-}
+export type EvictionContext = Pick<Replica, 'clock' | 'forwarder' | 'id' | 'leader' | 'machine'>;
 
-export class ResultEviction {
+export class ResultEviction implements Part {
+  readonly intervalMs = 1_000;
   private readonly context: EvictionContext;
   /** By session, the time at which this leader first saw its latest command. */
   private seen = new Map<number, { readonly lastSequence: number; readonly atMs: number }>();

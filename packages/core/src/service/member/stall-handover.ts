@@ -7,13 +7,11 @@
  * If all members are slow, for example because they share a database, transfers would only interrupt the service. So a
  * follower responds only if it has not been slow itself for `HEALTHY_MS`. That also keeps leadership from returning at once.
  */
-import { isDecodeError } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import type { NodeId, Transport } from '@dsys/transport';
-import type { Quarantine } from '../divergence/quarantine.ts';
-import type { Settings } from '../options.ts';
-import type { ServiceNode } from '../protocol.ts';
-import { STALL_TICK_MS, type StallDetector } from './stall-detector.ts';
+import { onMessages } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
+import { STALL_TICK_MS } from './stall-detector.ts';
 
 type Message = { readonly type: 'stalled' } | { readonly type: 'available'; readonly appliedIndex: number };
 
@@ -30,15 +28,7 @@ const HEALTHY_MS = 10_000;
 /** Pause between two transfers, because the leader accepts no writes during one. */
 const RETRY_MS = 5_000;
 
-/** The parts of a member that the handover uses. */
-interface HandoverContext {
-  readonly id: NodeId;
-  readonly leader: NodeId | null;
-  readonly node: Pick<ServiceNode, 'status' | 'transferLeadership'>;
-  readonly stall: Pick<StallDetector, 'behindMs' | 'isStalled'>;
-  readonly quarantine: Pick<Quarantine, 'isExcluded'>;
-  readonly settings: Pick<Settings, 'log'>;
-}
+type HandoverContext = Pick<Replica, 'id' | 'leader' | 'node' | 'quarantine' | 'settings' | 'stall'>;
 
 export class StallHandover {
   private readonly context: HandoverContext;
@@ -51,7 +41,7 @@ export class StallHandover {
   constructor(context: HandoverContext, channel: Pick<Transport, 'send' | 'receive'>) {
     this.context = context;
     this.channel = channel;
-    channel.receive((from, frame) => this.receive(from, frame));
+    onMessages(channel, MESSAGES, VERSION, (from, message) => this.receive(from, message));
   }
 
   /** Call it every `STALL_TICK_MS`, after the stall detector. */
@@ -71,15 +61,7 @@ export class StallHandover {
     return leader === id && stall.isStalled && this.nowMs >= this.retryAtMs;
   }
 
-  private receive(from: NodeId, frame: Uint8Array): void {
-    let message: Message;
-    try {
-      message = f.decodeVersioned(MESSAGES, VERSION, frame);
-    } catch (error) {
-      if (isDecodeError(error)) return;
-      throw error;
-    }
-
+  private receive(from: NodeId, message: Message): void {
     if (message.type === 'stalled') {
       this.onStalled(from);
     } else {

@@ -93,6 +93,7 @@ describe('a replacement', () => {
         onReplaced: vi.fn(),
         keepState: async () => void steps.push('keep'),
       },
+      () => undefined,
     );
     const apply = (...indexes: number[]) => machine.apply(indexes.map((index) => ({ index, bytes: Uint8Array.of() })));
     machine.open();

@@ -72,7 +72,7 @@ test('a timer that fires early causes no second tick in the same interval', asyn
 
 test('a failed task is reported once, and a stop cancels the timer', async () => {
   const { clock, tasks, stopping, onError, runUntil } = start({ tick: () => Promise.reject('broken') });
-  tasks.repeat(100, () => undefined);
+  tasks.add(100, { tick: () => undefined, isPending: () => true });
   await runUntil(300);
   stopping.abort();
   tasks.wake();

@@ -32,6 +32,7 @@ function replicaWith(own = 'a') {
       onChecksums: vi.fn(),
       markOutvoted: vi.fn(),
     },
+    checks: { passTo() {} },
     sync: async () => true,
     node: { logView: () => ({}), status: () => ({ durableIndex: 6 }) },
     settings: { checkIntervalMs: 100, log: vi.fn() },
@@ -51,10 +52,26 @@ function replicaWith(own = 'a') {
   };
 }
 
+function startedCheck(replica: object, hasRestarted = false): StateCheck {
+  const check = new StateCheck(replica as never, () => hasRestarted);
+  check.start();
+  return check;
+}
+
 describe('a state check', () => {
+  test('has no warning, and is not due at close, before it has started', () => {
+    const replica = replicaWith();
+    replica.runner.serializer.error = 'A function is not serializable.';
+    replica.machine.commandIndex = 6;
+    const check = new StateCheck(replica as never, () => true);
+    expect([check.warnings(), check.isDueAtClose]).toEqual([[], false]);
+    check.start();
+    expect([check.warnings().length, check.isDueAtClose]).toEqual([1, true]);
+  });
+
   test('is pending during a hash, until its report is in the log, and during an exclusion', async () => {
     const replica = replicaWith();
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     replica.trySystem.mockResolvedValueOnce(false);
     const hashing = check.onCheck(5);
     expect(check.isPending()).toBe(true);
@@ -83,7 +100,7 @@ describe('a state check', () => {
   ])('%s', async (_, changes, isStarted) => {
     const replica = { ...replicaWith(), waitMs: 100, commandIndex: 6, isHashing: false, ...changes };
     replica.machine.commandIndex = replica.commandIndex;
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     if (replica.isHashing) void check.onCheck(5);
     replica.clock.stall(replica.waitMs);
     await check.tick();
@@ -97,7 +114,7 @@ describe('a state check', () => {
   ])('after checks of %j ms, starts within the shortest default interval: %s', async (durations, isStarted) => {
     const replica = { ...replicaWith(), settings: { log() {} } };
     Object.assign(replica.machine, { commandIndex: 6 });
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     for (const ms of durations) await Promise.all([check.onCheck(5), replica.clock.stall(ms)]);
     replica.clock.stall(5_000);
     await check.tick();
@@ -106,7 +123,7 @@ describe('a state check', () => {
 
   test.each(['a', ''])('with the checksum "%s" reports that once, after a failed attempt', async (own) => {
     const replica = replicaWith(own);
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     replica.trySystem.mockResolvedValueOnce(false);
     await check.onCheck(5);
     for (let i = 0; i < 3; i++) await check.tick();
@@ -115,7 +132,7 @@ describe('a state check', () => {
 
   test('is requested by a restarted follower that missed the latest one', async () => {
     const replica = { ...replicaWith(), leader: 'n2' };
-    const check = new StateCheck(replica as never, true);
+    const check = startedCheck(replica, true);
     replica.clock.stall(100);
     await check.tick();
     expect(replica.commands).toEqual(['check']);
@@ -124,7 +141,7 @@ describe('a state check', () => {
   test.each(['suspect', 'copy'])('reports the standing "%s" of the state', async (standing) => {
     const replica = replicaWith();
     replica.quarantine.standing = standing;
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     await check.onCheck(5);
     await check.tick();
     expect(replica.trySystem.mock.calls.flat()).toMatchObject([{ type: 'reportWithStanding', standing }]);
@@ -139,20 +156,20 @@ describe('a state check', () => {
     [{ settings: { checkIntervalMs: 0 } }, false],
   ])('with %j is due in close(): %s', (changes, expected) => {
     const replica = { ...replicaWith(), ...changes };
-    expect(new StateCheck(replica as never).isDueAtClose).toBe(expected);
+    expect(startedCheck(replica).isDueAtClose).toBe(expected);
   });
 
   test('does not announce the difference of a suspect state again', async () => {
     const replica = replicaWith();
     replica.reported('aab');
     Object.assign(replica.machine.registry.checksums[2]!, { standing: 'suspect' });
-    await new StateCheck(replica as never).tick();
+    await startedCheck(replica).tick();
     expect(replica.events.emit).not.toHaveBeenCalled();
   });
 
   test('announces a difference once, and warns until all active members agree', async () => {
     const replica = replicaWith();
-    const check = new StateCheck(replica as never);
+    const check = startedCheck(replica);
     await check.onCheck(5);
     const warnings: number[] = [];
     for (const [reports, index] of [

@@ -17,7 +17,7 @@ test.each([
   const node = { status: () => ({ members: { voters } }) };
   const replica = { id: 'n1', clock, node, barrier: () => new Promise(() => {}) };
 
-  const outcome = observed(checkBeforeClose(replica, sender).then(() => 'ended'));
+  const outcome = observed(checkBeforeClose({ ...replica, sender }).then(() => 'ended'));
   await advance(100);
   expect(outcome() !== 'ended').toBe(row.isWaiting);
 });

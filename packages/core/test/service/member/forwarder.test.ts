@@ -11,8 +11,14 @@ function pair(outcome = 'applied') {
     const sent: Uint8Array[] = [];
     const node = { propose: vi.fn(async () => ({ outcome })), read: vi.fn(async () => ({})) };
     const channel = { self, send: (_: string, frame: Uint8Array) => sent.push(frame) && 'queued', receive: vi.fn() };
-    const forwarder = new Forwarder(channel as never, clock, origin);
-    forwarder.attach(node as never);
+    const forwarder = new Forwarder(channel as never, {
+      node: node as never,
+      clock,
+      origin,
+      refusal: () => null,
+      timeoutCause: () => null,
+      isMigrationDue: () => false,
+    });
     forwarder.setLeader('n2');
     const submit = (bytes = 1, atMs = 60_000) =>
       observed(forwarder.submit(new Uint8Array(bytes), { atMs, signal: undefined }));

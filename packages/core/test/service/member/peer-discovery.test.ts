@@ -44,9 +44,14 @@ function staleMember(leader: string | null = null, lastIndex = 11) {
     settings,
     node,
     unlistedPeers,
+    quarantine: {},
   } as unknown as DiscoveryContext;
   const discovery = new PeerDiscovery(replica, sender, () => []);
-  const listener = listenerOf({ settings, replica, onIntroduction: discovery.receive.bind(discovery) } as Responder);
+  const listener = listenerOf({
+    settings,
+    running: { replica, catchUp: {} },
+    onIntroduction: discovery.receive.bind(discovery),
+  } as Responder);
   const introduce = async (credential: Credential, changes: Partial<Introduction> = {}) => {
     const view = { clusterId: 'x', lastIndex: 11, members: peers('n2', 'n3', 'n4') };
     const request = { type: 'introduce', cluster: 'shop', to: 'n3', id: 'n4', ...view, ...changes } as const;

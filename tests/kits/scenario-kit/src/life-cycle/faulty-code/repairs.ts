@@ -6,7 +6,7 @@
  */
 import { chance, pick, type Random } from '@dsys/core';
 import type { ServiceNode, ServiceNodeOptions, ServiceProtocol } from '@dsys/core/service';
-import { adminViewOf, type Member, type Replica, serviceOf } from '@dsys/core/service/internal';
+import { adminViewOf, type Member, type Replica, type RunningMember, serviceOf } from '@dsys/core/service/internal';
 import type { ServiceEnv } from '@dsys/sim';
 import type { Checks } from '../types.ts';
 
@@ -52,7 +52,7 @@ export class Repairs<State> {
   }
 
   get isRepairing(): boolean {
-    return [...this.members.values()].some(({ replica }) => replica?.registry().repair?.waitingFor.length);
+    return [...this.members.values()].some(({ running }) => running?.replica.registry().repair?.waitingFor.length);
   }
 
   /** Whether a member's health or refusal asks for a repair. */
@@ -68,7 +68,7 @@ export class Repairs<State> {
 
   /** Returns undefined if the member is down, or has no state yet. */
   faultOn(id: string): string | undefined {
-    const state = this.members.get(id)?.replica?.runner?.state;
+    const state = this.members.get(id)?.running?.replica.runner?.state;
     return state === undefined ? undefined : this.faultIn(state as State);
   }
 
@@ -82,7 +82,7 @@ export class Repairs<State> {
     member: Member<N>,
     protocol: ServiceProtocol<N>,
     onChunk: () => void,
-  ): Promise<Replica<N>> {
+  ): Promise<RunningMember<N>> {
     const { id } = env;
     this.members.set(id, member as unknown as Member<ServiceNode>);
     this.refusals.delete(id);
@@ -106,9 +106,9 @@ export class Repairs<State> {
       restart: (options) => {
         // Every start tries this method first, and the member opens its machine before it restores any state.
         const machine = options.stateMachine as Replica['replaceable'];
-        const { open } = machine;
+        const open = machine.open.bind(machine);
         machine.open = () => {
-          this.observeRestores(member.replica!);
+          this.observeRestores(member.running!.replica);
           open();
         };
         return protocol.restart(observed(options));
@@ -130,9 +130,9 @@ export class Repairs<State> {
   async request({ id: via, clock }: ServiceEnv): Promise<void> {
     const { checks, random } = this;
     const member = this.members.get(via);
-    if (!member?.isReady && !member?.awaitsRepair) return;
+    if (!member?.isReady && !member?.running?.catchUp.awaitsRepair) return;
 
-    const routes: Routes = Reflect.get(adminViewOf(serviceOf(member, member.replica!)), 'service');
+    const routes: Routes = Reflect.get(adminViewOf(serviceOf(member, member.running!)), 'service');
     const options = { timeoutMs: 5_000 };
     const { index, states = [] } = await routes.compare(options);
     const shown = states.filter(({ id, checksum }) => checksum && this.faultOn(id) !== undefined).map(({ id }) => id);
@@ -160,7 +160,7 @@ export class Repairs<State> {
     const serves = (id: string): boolean => this.members.get(id)?.health().ready === true && this.faultOn(id) === fault;
     if (!ids.every(serves) || this.isRepairing || this.isRequested) return false;
 
-    const { repair } = this.members.get(ids[0]!)!.replica!.registry();
+    const { repair } = this.members.get(ids[0]!)!.running!.replica.registry();
     if (repair !== null) this.checks.covered(REPAIR_CASES.completed);
     const isExpected =
       repair === null ? fault === '' || this.hasSupport(fault) : fault === this.choices.get(repair.checkIndex);
@@ -177,7 +177,7 @@ export class Repairs<State> {
   }
 
   private onExit(id: string): void {
-    const repair = this.members.get(id)!.replica?.registry().repair;
+    const repair = this.members.get(id)!.running?.replica.registry().repair;
     this.members.delete(id);
     this.replaced.delete(id);
     if (repair?.waitingFor.length) this.checks.covered(REPAIR_CASES[repair.from === id ? 'donorCrash' : 'otherCrash']);

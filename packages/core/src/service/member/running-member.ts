@@ -1,0 +1,112 @@
+/** Builds a member's parts on its replica, and lists them in the order in which they start. */
+import { Alarm, hasAlarm } from '../alarm/alarm.ts';
+import { AlarmCaller } from '../alarm/alarm-caller.ts';
+import { AlarmPause } from '../alarm/pause.ts';
+import { isRestoredDisk, restoreGuardOf } from '../cluster/duplicate-restore.ts';
+import { type SplitDetector, splitDetectorOf, splitWarnings } from '../cluster/split-cluster.ts';
+import { Repair } from '../divergence/repair.ts';
+import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import { Rollout } from '../releases/rollout.ts';
+import { CatchUp, type CatchUpHost } from './catch-up.ts';
+import { clockWarnings } from './clock-reset.ts';
+import { runFailover } from './failover.ts';
+import { expediteFirstElection } from './first-election.ts';
+import { FormatFloor } from './format-floor.ts';
+import type { HeapMonitor } from './heap-monitor.ts';
+import { type IdentityHost, keepIdentity } from './identity-files.ts';
+import { LeaderReturn, type ReturnHost } from './leader-return.ts';
+import { hasUnsettledMembers, type LeaderContext, reconcile } from './leader-tasks.ts';
+import { LevelNegotiation } from './level-negotiation.ts';
+import { type MembershipHost, membershipCheckOf } from './membership-check.ts';
+import { type Part, partStarter } from './part.ts';
+import { PeerDiscovery } from './peer-discovery.ts';
+import { PendingRemovals } from './pending-removals.ts';
+import { progressMonitorOf } from './progress-monitor.ts';
+import { ReplayVerifier } from './replay-verifier.ts';
+import type { Replica } from './replica.ts';
+import { ResultEviction } from './result-eviction.ts';
+import { StateCheck } from './state-check.ts';
+
+/** What the parts need from the `Member`, in addition to the replica. */
+type Host = CatchUpHost & IdentityHost & MembershipHost & ReturnHost & OwnParts;
+
+interface OwnParts {
+  readonly heap: HeapMonitor;
+  /** The parts of a package that builds on the member. */
+  readonly parts: readonly Part[];
+}
+
+/** A member whose node runs. It names only the parts that requests or the shutdown call. */
+export interface RunningMember<N extends ServiceNode = ServiceNode> {
+  readonly replica: Replica<N>;
+  readonly parts: readonly Part[];
+  readonly alarmPause: AlarmPause;
+  readonly catchUp: CatchUp;
+  readonly discovery: PeerDiscovery;
+  readonly levels: LevelNegotiation;
+  readonly removals: PendingRemovals;
+  readonly replay: ReplayVerifier;
+  readonly splits: SplitDetector;
+  readonly stateCheck: StateCheck;
+  /** Resolves once all parts have started. */
+  start(): Promise<void>;
+}
+
+export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host: Host): RunningMember<N> {
+  const { settings, node, runner, quarantine, channels, sender } = replica;
+  const { startup, lifeCycle, heap } = host;
+  const start = partStarter(replica.tasks);
+
+  // A part is built here if something else refers to it, and otherwise in the list.
+  const replay = new ReplayVerifier(replica, sender);
+  const discovery = new PeerDiscovery(replica, sender, () => startup.record.peers);
+  const splits = splitDetectorOf(replica, startup.record);
+  const removals = new PendingRemovals(replica, channels.channel('removal'));
+  removals.guard(node);
+  const levels = new LevelNegotiation(replica);
+  const leaderContext: LeaderContext = { ...replica, levels, removals };
+  const leaderReturn = new LeaderReturn(replica, host, channels.channel('return'));
+  const floor = new FormatFloor(replica, host.waits, startup.foundersLevel);
+  const rollout = runner && new Rollout(replica, runner, startup.record.diskId);
+  const alarmPause = new AlarmPause(replica);
+  const mayRunAlarm = (): boolean => lifeCycle.isReady && !quarantine.isExcluded && !alarmPause.isPaused;
+  const stateCheck: StateCheck = new StateCheck(replica, () => !catchUp.isCreating);
+  const checks = replica.hasStateChecks ? [stateCheck, stateCheck.wait, new Repair(replica, stateCheck)] : [stateCheck];
+  const catchUp = new CatchUp(replica, host, { floor, levels, replay, rollout, startChecks: () => void start(checks) });
+
+  const list: (Part | false | null)[] = [
+    replay,
+    quarantine,
+    replica.admission,
+    splits,
+    { warnings: () => splitWarnings(settings, configuredMembers(node)) },
+    { warnings: () => clockWarnings(replica) },
+    { start: () => runFailover(replica, channels.channel('failover')) },
+    { start: () => void expediteFirstElection(replica) },
+    { start: () => keepIdentity(replica, host) },
+    isRestoredDisk(startup.record) && restoreGuardOf(replica),
+    { tick: () => reconcile(leaderContext), isPending: () => hasUnsettledMembers(leaderContext) },
+    removals,
+    membershipCheckOf(replica, host, floor),
+    discovery,
+    catchUp,
+    // The parts below start once the member has caught up. Only the checks start earlier, if it needs a repair for that.
+    ...checks,
+    rollout && { start: () => rollout.finishStart(catchUp.isCreating) },
+    heap.isEnabled && heap,
+    levels,
+    rollout,
+    progressMonitorOf(replica, lifeCycle),
+    new ResultEviction(replica),
+    settings.avoidLeadership === true && leaderReturn,
+    // A sole member has no peers to wait for, and a short program may end before the first tick.
+    { start: () => (replica.registry().members.length === 1 ? levels.tick() : undefined) },
+    alarmPause,
+    runner && hasAlarm(runner.handlers) && new Alarm(replica, new AlarmCaller(replica), mayRunAlarm),
+    ...host.parts,
+  ];
+
+  const parts = list.filter((part) => part !== false && part !== null);
+  const named = { alarmPause, catchUp, discovery, levels, removals, replay, splits, stateCheck };
+  return { replica, parts, ...named, start: () => start(parts) };
+}
