@@ -2,10 +2,10 @@
  * Happy Eyeballs (RFC 8305 §5): connects to a host name with several addresses. A new attempt starts every 250 ms, and all attempts continue until one succeeds.
  *
  *     IPv6, dead       ├──────────────────────────────────────────✕
- *     IPv4, 300 ms     ·    250 ms   ├──────────────── connected
+ *     IPv4, 600 ms     ·    250 ms   ├──────────────── connected
  *
- * Node.js abandons an address after `autoSelectFamilyAttemptTimeout`, 250 ms, before it tries the next
- * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that behavior, a peer 300 ms away is unreachable if a dead address follows its working one.
+ * Node.js abandons an address after `autoSelectFamilyAttemptTimeout`, 500 ms, before it tries the next
+ * (https://nodejs.org/api/net.html#socketconnectoptions-connectlistener). With that behavior, a peer 600 ms away is unreachable if a dead address follows its working one.
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { systemResolver } from '../driver/system-dns.ts';
