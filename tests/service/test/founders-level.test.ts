@@ -202,9 +202,9 @@ describe.each(IDS)('while the founder %s has not opened its log', (late) => {
       raised.open();
     };
     const start = replicas.startReplica;
-    const delayed = vi.spyOn(replicas, 'startReplica').mockImplementation(async (protocol, parts) => {
-      if (parts.settings.id === late) await raised.opened;
-      return start(protocol, parts);
+    const delayed = vi.spyOn(replicas, 'startReplica').mockImplementation(async (protocol, basics, options) => {
+      if (basics.settings.id === late) await raised.opened;
+      return start(protocol, basics, options);
     });
     onTestFinished(() => delayed.mockRestore());
 

@@ -7,8 +7,6 @@
  * needs no retry here, because the alarm then stays due.
  */
 
-import type { Clock } from '../../driver/time/clock.ts';
-import type { CallLimit } from '../../replicated/call-limit.ts';
 import { NotApplied, OutcomeUnknown } from '../../replicated/errors.ts';
 import {
   type Call,
@@ -18,25 +16,15 @@ import {
   RESULT_KIND,
   stamped,
 } from '../../replicated/log-format.ts';
-import type { Admission } from '../client/admission.ts';
 import { Caller, type Submitted } from '../client/caller.ts';
 import { deadlineIn, onAbort } from '../deadline.ts';
-import type { Forwarder } from '../member/forwarder.ts';
 import { FROM_SERVICE } from '../member/proposal-guard.ts';
-import type { ServiceNode } from '../protocol.ts';
+import type { Replica } from '../member/replica.ts';
 
 /** Time for which a call waits for its session. */
 const SESSION_TIMEOUT_MS = 10_000;
 
-/** The parts of a member that the alarm's calls use. */
-export interface AlarmCallContext {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly node: Pick<ServiceNode, 'propose'>;
-  readonly admission: Admission;
-  readonly caller: { readonly limit: CallLimit };
-  readonly forwarder: Pick<Forwarder, 'mustWait'>;
-}
+export type AlarmCallContext = Pick<Replica, 'admission' | 'caller' | 'clock' | 'forwarder' | 'node' | 'signal'>;
 
 export class AlarmCaller {
   private readonly context: AlarmCallContext;

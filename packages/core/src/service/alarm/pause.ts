@@ -6,17 +6,10 @@
 import type { HealthIssue } from '../../driver/telemetry/health.ts';
 import { NotApplied } from '../../replicated/errors.ts';
 import type { Deadline } from '../deadline.ts';
-import type { BackgroundTasks } from '../member/background-tasks.ts';
-import type { LogAccess } from '../member/log-access.ts';
 import type { Part } from '../member/part.ts';
-import type { Settings } from '../options.ts';
+import type { Replica } from '../member/replica.ts';
 
-/** The parts of a member that a pause uses. */
-export interface PauseContext extends Pick<LogAccess, 'registry' | 'system' | 'trySystem'> {
-  readonly family: string;
-  readonly settings: Pick<Settings, 'application' | 'pauseAlarm'>;
-  readonly tasks: Pick<BackgroundTasks, 'add'>;
-}
+export type PauseContext = Pick<Replica, 'family' | 'registry' | 'settings' | 'system' | 'tasks' | 'trySystem'>;
 
 const RETRY_MS = 100;
 

@@ -5,22 +5,17 @@
  * clusters may have served calls: the member that stops must be able to start in isolation, so that its data can be read.
  */
 import type { Part } from '../member/part.ts';
-import type { Settings } from '../options.ts';
-import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { Replica } from '../member/replica.ts';
+import { configuredMembers } from '../protocol.ts';
 import type { DiskRecord } from './disk-record.ts';
-import { askAll, mergePeers, type Sender } from './peer-queries.ts';
+import { askAll, mergePeers } from './peer-queries.ts';
 import { secondRestore } from './startup-errors.ts';
 
 /** A restored cluster takes its ID from its first disk. */
 export const isRestoredDisk = ({ diskId, clusterId, initialMembers }: DiskRecord): boolean =>
   initialMembers.length === 0 && clusterId === diskId;
 
-interface RestoredMember {
-  readonly settings: Pick<Settings, 'id' | 'members' | 'log'>;
-  readonly clusterId: string;
-  readonly node: ServiceNode;
-  readonly sender: Sender;
-}
+type RestoredMember = Pick<Replica, 'clusterId' | 'node' | 'sender' | 'settings'>;
 
 export const restoreGuardOf = (member: RestoredMember): Part => ({
   intervalMs: 1_000,

@@ -8,27 +8,27 @@ import { messageOf } from '../../replicated/errors.ts';
 import type { Checksum } from '../../replicated/registry.ts';
 import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../../replicated/repairs.ts';
 import { deadlineIn, pause, withSignal } from '../deadline.ts';
-import type { LogAccess } from '../member/log-access.ts';
 import type { Part } from '../member/part.ts';
+import type { Replica } from '../member/replica.ts';
 import { durableSnapshot, type SnapshotContext } from '../member/snapshots.ts';
 import type { StateCheck } from '../member/state-check.ts';
-import type { ServiceNode } from '../protocol.ts';
 import { differ, tally } from './majority.ts';
-import type { Quarantine } from './quarantine.ts';
-import type { ReplaceableMachine, StateCopy } from './replaceable-machine.ts';
-import type { StateTransfer } from './state-transfer.ts';
+import type { StateCopy } from './replaceable-machine.ts';
 
-/** The parts of a member that its repair uses. */
-export interface RepairContext extends SnapshotContext, Pick<LogAccess, 'registry' | 'sync' | 'trySystem'> {
-  readonly leader: NodeId | null;
-  readonly node: ServiceNode;
-  readonly signal: AbortSignal;
-  /** Time without a response after which a member counts as down, in milliseconds. */
-  readonly silenceMs: number;
-  readonly quarantine: Quarantine;
-  readonly replaceable: ReplaceableMachine;
-  readonly transfer: Pick<StateTransfer, 'expire' | 'fetch' | 'isSending'>;
-}
+export type RepairContext = SnapshotContext &
+  Pick<
+    Replica,
+    | 'leader'
+    | 'node'
+    | 'quarantine'
+    | 'registry'
+    | 'replaceable'
+    | 'signal'
+    | 'silenceMs'
+    | 'sync'
+    | 'transfer'
+    | 'trySystem'
+  >;
 
 const POLL_MS = 50;
 /** A new check clears the reports, so all members first get this time to announce the difference. */

@@ -5,23 +5,12 @@
  * read barrier, unless a majority agrees by then. If all voters report, it stops with the last report, before all later
  * results. A voter that is slow or down changes nothing while the other reports are equal, or form a majority.
  */
-import type { Clock } from '../../driver/time/clock.ts';
-import type { LogAccess } from '../member/log-access.ts';
 import type { Part } from '../member/part.ts';
+import type { Replica } from '../member/replica.ts';
 import type { StateCheck } from '../member/state-check.ts';
-import type { ServiceNode } from '../protocol.ts';
 import { differ, tally } from './majority.ts';
-import type { Quarantine } from './quarantine.ts';
 
-/** The parts of a member that the wait uses. */
-export interface ReportWaitContext extends Pick<LogAccess, 'registry' | 'sync'> {
-  readonly clock: Clock;
-  readonly node: Pick<ServiceNode, 'status'>;
-  readonly quarantine: Pick<
-    Quarantine,
-    'isChecked' | 'isExcluded' | 'markUndecided' | 'needsMajority' | 'onReport' | 'stage'
-  >;
-}
+export type ReportWaitContext = Pick<Replica, 'clock' | 'node' | 'quarantine' | 'registry' | 'sync'>;
 
 /** It starts once the member has caught up, because a later check may have settled one in its replay. */
 export class ReportWait implements Part {

@@ -4,26 +4,20 @@
  */
 import { resolveOptions, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.ts';
 import { NotApplied, OutcomeUnknown } from '../../replicated/errors.ts';
 import type { Registry, Standing } from '../../replicated/registry.ts';
 import { openRepair } from '../../replicated/repairs.ts';
 import { type Deadline, interrupted, interruptionOf, pause } from '../deadline.ts';
-import type { LogAccess } from '../member/log-access.ts';
-import { checkCallOptions, deadlineOf, type Settings } from '../options.ts';
-import { configuredMembers, type ServiceNode } from '../protocol.ts';
+import type { Replica } from '../member/replica.ts';
+import { checkCallOptions, deadlineOf } from '../options.ts';
+import { configuredMembers } from '../protocol.ts';
 import type { RepairOptions, RepairStatus, ServiceCallOptions } from '../types.ts';
 import { CANCEL, repairWarnings } from './remedies.ts';
 
-/** The parts of a member that the requests use. */
-export interface RepairRequestContext extends Pick<LogAccess, 'registry' | 'system'> {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly settings: Pick<Settings, 'timeoutMs'>;
-  readonly node: Pick<ServiceNode, 'status'>;
-  readonly hasStateChecks: boolean;
-  syncUntil(deadline: Deadline): Promise<boolean>;
-}
+export type RepairRequestContext = Pick<
+  Replica,
+  'clock' | 'hasStateChecks' | 'node' | 'registry' | 'settings' | 'signal' | 'syncUntil' | 'system'
+>;
 
 /** The result of a state check. */
 export interface Comparison {

@@ -3,7 +3,6 @@ import type { NodeId } from '@dsys/transport';
 import { electionRangeOf } from '../../algorithms/timeout-backoff.ts';
 import type { Clock } from '../../driver/time/clock.ts';
 import { Admission } from '../client/admission.ts';
-import type { DiskRecord } from '../cluster/disk-record.ts';
 import type { Sender } from '../cluster/peer-queries.ts';
 import { onAbort } from '../deadline.ts';
 import { Emitter } from '../emitter.ts';
@@ -15,6 +14,7 @@ import type { BackgroundTasks } from './background-tasks.ts';
 
 export interface MemberBasics {
   readonly settings: Settings;
+  readonly clusterId: string;
   readonly clock: Clock;
   /** Aborted when the member stops. */
   readonly signal: AbortSignal;
@@ -24,7 +24,6 @@ export interface MemberBasics {
 
 export interface MemberContext extends MemberBasics {
   readonly id: NodeId;
-  readonly clusterId: string;
   /** The protocol or service, by the name of its commands in the CLI. */
   readonly family: string;
   /** Time without a response after which a member counts as down, in milliseconds. */
@@ -38,10 +37,11 @@ export interface MemberContext extends MemberBasics {
 
 /** @param timeoutCause - Returns why calls time out, if that is known. */
 export function memberContextOf(
-  { settings, clock, signal, sender, tasks, record }: MemberBasics & { readonly record: DiskRecord },
+  basics: MemberBasics,
   protocolFamily: string | undefined,
   timeoutCause: () => string | null,
 ): MemberContext {
+  const { settings, clock, signal } = basics;
   const { id, name, nodeOptions } = settings;
   const metrics = new MetricSet(nodeOptions.metrics, { 'dsys.cluster': name, 'dsys.node': id });
   const commandMetrics = new CallMetrics(metrics, clock, 'dsys.service.command', 'command');
@@ -51,17 +51,12 @@ export function memberContextOf(
   admission.observe(metrics);
 
   return {
+    ...basics,
     id,
-    settings,
-    clock,
-    signal,
-    sender,
-    tasks,
     admission,
     metrics,
     commandMetrics,
     queryMetrics,
-    clusterId: record.clusterId,
     family: settings.stateCheck?.family ?? protocolFamily ?? 'raft',
     silenceMs: Math.max(2_000, 2 * (electionRangeOf(nodeOptions.electionTimeoutMs)?.max ?? 0)),
     events: new Emitter(['leader', 'members', 'applied', 'diverged', 'closed']),

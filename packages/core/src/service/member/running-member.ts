@@ -53,13 +53,13 @@ export interface RunningMember<N extends ServiceNode = ServiceNode> {
 }
 
 export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host: Host): RunningMember<N> {
-  const { settings, node, runner, quarantine, channels, sender } = replica;
+  const { settings, node, runner, quarantine, channels } = replica;
   const { startup, lifeCycle, heap } = host;
   const start = partStarter(replica.tasks);
 
   // A part is built here if something else refers to it, and otherwise in the list.
-  const replay = new ReplayVerifier(replica, sender);
-  const discovery = new PeerDiscovery(replica, sender, () => startup.record.peers);
+  const replay = new ReplayVerifier(replica);
+  const discovery = new PeerDiscovery(replica, () => startup.record.peers);
   const splits = splitDetectorOf(replica, startup.record);
   const removals = new PendingRemovals(replica, channels.channel('removal'));
   removals.guard(node);

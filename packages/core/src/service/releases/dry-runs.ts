@@ -1,23 +1,15 @@
 /** A member's part in a migration attempt: it reports its dry run, and as the leader it enforces the deadline. */
-import type { NodeId } from '@dsys/transport';
-import type { Clock } from '../../driver/time/clock.ts';
 import type { CommandRunner } from '../../replicated/command-runner.ts';
 import { messageOf } from '../../replicated/errors.ts';
 import type { Registry } from '../../replicated/registry.ts';
 import type { DryRunReport } from '../../replicated/releases/attempt-format.ts';
 import { missingReports } from '../../replicated/releases/attempts.ts';
 import { MAX_ERROR_LENGTH } from '../../replicated/releases/format.ts';
-import type { Settings } from '../options.ts';
+import type { Replica } from '../member/replica.ts';
 import type { AttemptLog } from './attempt-log.ts';
 import { heapGuardFor } from './heap-guard.ts';
 
-/** The parts of a member that its dry runs use. */
-export interface DryRunContext {
-  readonly id: NodeId;
-  readonly leader: NodeId | null;
-  readonly clock: Clock;
-  readonly settings: Pick<Settings, 'log'>;
-}
+export type DryRunContext = Pick<Replica, 'clock' | 'id' | 'leader' | 'settings'>;
 
 /** After its own dry run, the leader waits this long for the other reports, plus twice the duration of that run. */
 const REPORT_TIMEOUT_MS = 3_000;

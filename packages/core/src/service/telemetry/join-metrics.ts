@@ -26,8 +26,7 @@ export function joinMetrics(sources: Readonly<Record<string, { metricsText(): st
   for (const [cluster, source] of entries) {
     const label = labelText({ dsys_cluster: cluster }).slice(1, -1);
     for (const [, header, name, samples] of source.metricsText().matchAll(FAMILY)) {
-      const lines = families.get(name!) ?? [header!];
-      families.set(name!, lines);
+      const lines = families.getOrInsert(name!, [header!]);
       lines.push(
         samples!.replace(SAMPLE, (_, metric, next, rest) => `${metric}{${label}${next === '{' ? ',' : '} '}${rest}`),
       );

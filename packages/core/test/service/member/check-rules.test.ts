@@ -194,7 +194,8 @@ describe('a replay', () => {
     vi.spyOn(LoggedChecksums.prototype, 'checksumsAt').mockReturnValue(
       [...reports].map((checksum, i) => ({ id: `m${i}`, checksum, standing: 'independent' })),
     );
-    return new ReplayVerifier(replica as never, scriptedNetwork(() => ({ type: 'repair', isAwaited: false })).sender);
+    const { sender } = scriptedNetwork(() => ({ type: 'repair', isAwaited: false }));
+    return new ReplayVerifier(Object.assign(replica, { sender }) as never);
   }
 
   test.each([

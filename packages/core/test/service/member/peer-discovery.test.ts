@@ -44,9 +44,10 @@ function staleMember(leader: string | null = null, lastIndex = 11) {
     settings,
     node,
     unlistedPeers,
+    sender,
     quarantine: {},
   } as unknown as DiscoveryContext;
-  const discovery = new PeerDiscovery(replica, sender, () => []);
+  const discovery = new PeerDiscovery(replica, () => []);
   const listener = listenerOf({
     settings,
     running: { replica, catchUp: {} },
