@@ -3,6 +3,9 @@
  * Library sources compile against only ECMAScript and this file, so using a Node.js or DOM global in a core is a compile
  * error. A test compares these declarations with the Node.js and DOM types.
  *
+ * Clocks, timers and `fetch` are left out on purpose: code must take them as options, so that a simulation can run it.
+ * The conventions check keeps `crypto` out of cores. For Node.js itself, use `builtinModule` from `@dsys/codec`.
+ *
  * A name that is not a type in every runtime, such as `TextEncoder`, is declared only as a value. Write
  * `InstanceType<typeof TextEncoder>` for its type.
  */
@@ -24,6 +27,24 @@ declare var TextDecoder: {
 };
 
 declare function queueMicrotask(callback: () => void): void;
+
+declare var console: {
+  warn(...parts: unknown[]): void;
+  error(...parts: unknown[]): void;
+};
+
+declare var crypto: {
+  getRandomValues(words: Uint32Array<ArrayBuffer>): Uint32Array;
+};
+
+/** A flag of Node.js removes it, so write `globalThis.navigator?.userAgent`. */
+declare var navigator: { readonly userAgent: string } | undefined;
+
+declare var URL: {
+  new (url: string, base?: string): { readonly href: string; readonly hostname: string; readonly origin: string };
+  parse(url: string): { readonly hostname: string } | null;
+  canParse(url: string): boolean;
+};
 
 interface AbortSignal {
   readonly aborted: boolean;
@@ -49,6 +70,13 @@ interface ReadableStream<R> {
   };
 }
 
+declare var ReadableStream: {
+  new <R>(source: {
+    pull(controller: { enqueue(chunk: R): void; close(): void }): Promise<void>;
+    cancel(): Promise<void>;
+  }): ReadableStream<R>;
+};
+
 interface Request {
   readonly method: string;
   readonly url: string;
@@ -60,3 +88,8 @@ interface Request {
 interface Response {
   readonly status: number;
 }
+
+declare var Response: {
+  // biome-ignore lint/suspicious/noExplicitAny: Node and the DOM each accept only their own type of stream.
+  new (body: any, init: { status: number; headers: Record<string, string> }): Response;
+};

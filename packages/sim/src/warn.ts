@@ -1,3 +1,3 @@
-/** Prints a warning. This package is compiled without the types of any runtime, so `console` is not declared. */
-export const warn = (...parts: unknown[]): void =>
-  (globalThis as { console?: { warn(...parts: unknown[]): void } }).console?.warn(...parts);
+/** Prints a warning for the author of a test. */
+// biome-ignore lint/suspicious/noConsole: A simulation has no log.
+export const warn = (...parts: unknown[]): void => console.warn(...parts);

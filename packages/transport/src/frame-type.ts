@@ -12,7 +12,8 @@ export function sendOtherType(transport: Pick<Transport, 'send'>, to: NodeId, fr
   if (isByteLike(frame)) return transport.send(to, new Uint8Array(frame as ArrayLike<number>), lane);
   // `send` must not throw, and many callers ignore its result.
   if (!hasWarned) {
-    (globalThis as { console?: { warn(line: string): void } }).console?.warn(
+    // biome-ignore lint/suspicious/noConsole: A transport has no log.
+    console.warn(
       `@dsys/transport: send needs a Uint8Array, and refused ${Object.prototype.toString.call(frame)}. Convert text with new TextEncoder().encode(text), and an ArrayBuffer with new Uint8Array(buffer).`,
     );
   }

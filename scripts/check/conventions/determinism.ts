@@ -15,6 +15,24 @@ const REPLACES_GLOBALS = [
   'packages/core/src/replicated/temporal-now.ts',
 ];
 
+/**
+ * Outside drivers, only these may load Node.js modules: for hashes and signatures, which are pure functions, or to
+ * replace them in the simulator's sandbox.
+ */
+const LOADS_MODULES = [
+  'packages/core/src/snapshots/digest.ts',
+  'packages/hashring/src/compat/npm-digest.ts',
+  'packages/pbft/src/authentication/sha256.ts',
+  'packages/pbft/src/keys/native.ts',
+  'packages/sim/src/services/',
+];
+
+/** The exports of `@dsys/codec` that give access to Node.js, each with the reason it is forbidden. */
+const NODE_ACCESS: Readonly<Record<string, string>> = {
+  builtinModule: 'loads a Node.js module',
+  nodeProcess: 'reads the process',
+};
+
 /** Forbidden globals, each with the reason it is forbidden. */
 const GLOBALS: Readonly<Record<string, string>> = {
   Date: 'reads the clock',
@@ -44,6 +62,7 @@ export function noClockTimerOrRandom(repository: Repository): Finding[] {
       if (REPLACES_GLOBALS.includes(file)) continue;
       const source = repository.source(file);
       for (const { name, why, position } of nondeterministicNames(source)) {
+        if (name === 'builtinModule' && LOADS_MODULES.some((path) => file.startsWith(path))) continue;
         findings.push({ at: placeOf(source, position), what: `${name} ${why}`, todo: INJECT_HINT });
       }
     }
@@ -58,8 +77,8 @@ interface Use {
 }
 
 /**
- * Finds uses of forbidden globals as values. A name that is declared anywhere in the file is assumed to refer to that
- * declaration.
+ * Finds uses of forbidden globals as values, and imports that give access to Node.js. A global's name that is declared
+ * anywhere in the file is assumed to refer to that declaration.
  */
 export function nondeterministicNames(source: ts.SourceFile): Use[] {
   const own = declaredNames(source);
@@ -67,6 +86,12 @@ export function nondeterministicNames(source: ts.SourceFile): Use[] {
 
   const visit = (node: ts.Node): void => {
     if (ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node)) return;
+
+    if (ts.isImportSpecifier(node)) {
+      const { text: name } = node.propertyName ?? node.name;
+      if (Object.hasOwn(NODE_ACCESS, name))
+        found.push({ name, why: NODE_ACCESS[name]!, position: node.getStart(source) });
+    }
 
     const member = memberAccess(node);
     if (member !== undefined && !own.has(member.object)) {

@@ -83,3 +83,14 @@ describe('where it is allowed', () => {
     expect(noClockTimerOrRandom(repository(app))).toEqual([]);
   });
 });
+
+test('a core may not import the loader of Node.js modules, but a driver may', () => {
+  const text = "import { builtinModule as load, nodeProcess } from '@dsys/codec';";
+  const findingsIn = (file: string) => noClockTimerOrRandom(repository(library('raft', { [file]: text })));
+
+  expect(findingsIn('src/election.ts').map(({ what }) => what)).toEqual([
+    'builtinModule loads a Node.js module',
+    'nodeProcess reads the process',
+  ]);
+  expect(findingsIn('src/driver/node.ts')).toEqual([]);
+});

@@ -4,8 +4,6 @@
  */
 import { type BloomParameters, type ItemOptions, MAX_BITS, splitBlockRate } from './sizing.ts';
 
-declare const console: { warn(message: string): void };
-
 /** The factor by which a rate may exceed the requested one without a warning. */
 const TOLERANCE = 1.25;
 
@@ -53,6 +51,7 @@ export function checkRate(
     bitCount *= 2;
   }
 
+  // biome-ignore lint/suspicious/noConsole: The caller has no other way to learn of it.
   console.warn(
     `A Bloom filter of ${filter.bitCount} bits for ${expected} items has about ${Number(factor.toPrecision(2))} times the ` +
       `requested false positive rate. To meet the rate, ${bitCount > MAX_BITS ? 'verify positives against the data' : remedy(bitCount, hashCount)}.`,

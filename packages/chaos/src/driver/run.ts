@@ -1,6 +1,5 @@
 /** The parts that `record` and `experiment` share: their options, the reasons for `unknown`, and the report. */
 import { randomUUID } from 'node:crypto';
-import { setMaxListeners } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -57,7 +56,6 @@ export class Run {
     this.waitTimeoutMs = waitTimeoutMs;
     this.minSuccesses = minSuccesses;
     this.signal = AbortSignal.any([this.ended.signal, cluster.signal, ...(signal ? [signal] : [])]);
-    setMaxListeners(0, this.signal);
   }
 
   /**

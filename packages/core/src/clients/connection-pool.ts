@@ -18,7 +18,6 @@ import type { ClientCredentials } from './credentials.ts';
 import type { HeaderMap } from './headers.ts';
 import { MAX_REPLY_BYTES, replyTooLarge, resultOf } from './http-response.ts';
 import { describeError } from './network-errors.ts';
-import { isUrl } from './nodes.ts';
 import { nodeModule } from './runtime.ts';
 import type { AttemptResult } from './transport.ts';
 
@@ -243,7 +242,7 @@ export function connectionPool(tls: ClientCredentials | undefined, extraHeaders:
 
   return {
     post: (post) => start(post, canExpect),
-    dnsDelayOf: (url) => (isUrl(url) ? dnsDelayOf(`${targetOf(url).hostname}`) : null),
+    dnsDelayOf: (url) => (URL.canParse(url) ? dnsDelayOf(`${targetOf(url).hostname}`) : null),
     setCredentials(next) {
       secure = secureSchemeOf(next);
     },

@@ -168,12 +168,9 @@ export async function listenForClients(options: ListenOptions): Promise<ClientLi
 
   const overloaded = encodeReply({ type: 'later', reason: `the limit of ${maxOpen} concurrent requests is reached` });
   const clock = systemClock();
-  const { setMaxListeners } = nodeModule<Events>('node:events');
 
   /** Runs the requests of a batch concurrently. Each counts toward `maxOpen`, and fails alone. */
   const serveBatch = (requests: readonly Uint8Array[], response: Outgoing, signal: AbortSignal): void => {
-    // The requests share the signal, and Node.js warns of a leak above ten listeners.
-    setMaxListeners(0, signal);
     const respond = batchResponse(response.writeHead(200, BATCH_HEADERS), requests.length, clock);
     for (const [index, request] of requests.entries()) {
       if (open >= maxOpen) {
@@ -362,10 +359,6 @@ interface Server {
 
 interface Crypto {
   readonly constants: { readonly SSL_OP_NO_TICKET: number };
-}
-
-interface Events {
-  readonly setMaxListeners: (count: number, target: AbortSignal) => void;
 }
 
 interface Http {

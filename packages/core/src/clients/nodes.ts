@@ -76,13 +76,3 @@ export class Nodes {
     return isHinted;
   }
 }
-
-/**
- * Whether the URL parses. In a browser without `URL.canParse`, a bad URL fails on the first request instead.
- *
- * @internal
- */
-export function isUrl(url: string): boolean {
-  const { URL } = globalThis as unknown as { readonly URL: { canParse?(url: string): boolean } };
-  return URL.canParse?.(url) ?? true;
-}

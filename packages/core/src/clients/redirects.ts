@@ -24,11 +24,4 @@ export const fromHttpNode: RedirectRule = ({ url }, fromUrl) => {
   return /^https?:/i.test(url) && host !== null && host === hostOf(fromUrl);
 };
 
-function hostOf(url: string): string | null {
-  const { URL } = globalThis as unknown as { readonly URL: new (url: string) => { readonly hostname: string } };
-  try {
-    return new URL(url).hostname;
-  } catch {
-    return null;
-  }
-}
+const hostOf = (url: string): string | null => URL.parse(url)?.hostname ?? null;

@@ -1,9 +1,5 @@
 /** Access to Node.js from files that browsers also import. */
-
-interface Globals {
-  readonly process?: { getBuiltinModule?(name: string): unknown };
-  readonly navigator?: { readonly userAgent?: string };
-}
+import { builtinModule, nodeProcess } from '@dsys/codec';
 
 /**
  * Whether the runtime is Node.js itself. Deno, Bun and Cloudflare Workers emulate its modules, but have their own user
@@ -11,15 +7,15 @@ interface Globals {
  * (https://nodejs.org/api/globals.html#navigatoruseragent).
  */
 export function isNodeJs(): boolean {
-  const { process, navigator } = globalThis as Globals;
-  return process?.getBuiltinModule !== undefined && (navigator?.userAgent ?? 'Node.js').startsWith('Node.js');
+  const userAgent = globalThis.navigator?.userAgent ?? 'Node.js';
+  return nodeProcess()?.getBuiltinModule !== undefined && userAgent.startsWith('Node.js');
 }
 
-/** Loads a Node.js module lazily with `process.getBuiltinModule`, which bundlers leave alone. */
+/** Returns a module of Node.js, and throws if the runtime lacks it. */
 export function nodeModule<M>(name: string): M {
-  const found = (globalThis as Globals).process?.getBuiltinModule?.(name);
+  const found = builtinModule<M>(name);
   if (found === undefined) {
     throw new Error(`this runtime has no ${name}: the client listener and client certificates require Node.js`);
   }
-  return found as M;
+  return found;
 }

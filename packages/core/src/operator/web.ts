@@ -2,18 +2,6 @@ import { outOfRange } from '@dsys/codec';
 import { type AdminOptions, configurable, createAccessCheck } from './access.ts';
 import { checkRoutes, type Routes, replyTo } from './routes.ts';
 
-/** The web-standard globals that the handler uses. */
-interface Globals {
-  readonly Response: new (
-    body: string | ReadableStream<Uint8Array>,
-    init: { readonly status: number; readonly headers: Record<string, string> },
-  ) => Response;
-  readonly ReadableStream: new (source: {
-    pull(controller: { enqueue(chunk: Uint8Array): void; close(): void }): Promise<void>;
-    cancel(): Promise<void>;
-  }) => ReadableStream<Uint8Array>;
-}
-
 /**
  * Returns a handler that serves these routes on servers that use the Fetch API's `Request` and `Response`: Deno, Bun,
  * workers and many Node.js frameworks. The handler never rejects.
@@ -42,7 +30,6 @@ export function handlerFor(routes: Routes, options: AdminOptions): (request: Req
   }
 
   const checksHost = options.allowedHosts !== undefined;
-  const { Response } = globalThis as unknown as Globals;
 
   const handler = async ({ method, url, headers, body, signal }: Request): Promise<Response> => {
     const path = url.replace(/^[a-z]+:\/\/[^/]*/i, '').replace(/[?#].*$/s, '');
@@ -73,7 +60,6 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
 }
 
 function streamOf(chunks: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
-  const { ReadableStream } = globalThis as unknown as Globals;
   const source = chunks[Symbol.asyncIterator]();
   return new ReadableStream({
     async pull(controller) {

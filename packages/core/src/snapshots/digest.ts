@@ -7,8 +7,8 @@
  *
  * The digest covers the concatenated bytes, so `sha256sum` prints the same value.
  */
+import { builtinModule } from '@dsys/codec';
 import { sha256 as sha256OfNoble } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import type { SnapshotHead, SnapshotOutputs } from './snapshot-head.ts';
 
 /** An immutable incremental hash. `update` returns a new value, so a core that holds one can be cloned. */
@@ -37,7 +37,7 @@ export const sha256Hex = (bytes: Uint8Array): string => crypto?.hash?.('sha256',
 
 const digestOf = (hash: ReturnType<typeof sha256OfNoble.create>): Digest => ({
   update: (bytes) => digestOf(hash.clone().update(bytes)),
-  hex: () => bytesToHex(hash.clone().digest()),
+  hex: () => hash.clone().digest().toHex(),
 });
 
 interface NativeHash {
@@ -51,14 +51,8 @@ interface NativeCrypto {
   hash?(algorithm: 'sha256', bytes: Uint8Array): string;
 }
 
-interface MaybeNode {
-  readonly process?: {
-    getBuiltinModule?(id: 'node:crypto'): NativeCrypto | undefined;
-  };
-}
-
 /** Node's native implementation is equally deterministic, and ten times as fast. */
-const crypto = /* @__PURE__ */ (() => (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto'))();
+const crypto = /* @__PURE__ */ builtinModule<NativeCrypto>('node:crypto');
 
 const nativeDigestOf = (hash: NativeHash): Digest => ({
   update: (bytes) => nativeDigestOf(hash.copy().update(bytes)),

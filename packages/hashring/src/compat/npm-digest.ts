@@ -1,3 +1,4 @@
+import { builtinModule } from '@dsys/codec';
 import { md5, md5Lanes, md5Word } from '@dsys/hash';
 import { wrongType } from '../errors.ts';
 
@@ -28,19 +29,15 @@ export function digesterOf(algorithm: NpmAlgorithm): Digester {
   if (algorithm.toLowerCase() === 'md5') return fastMd5();
   // A drop-in replacement must support the original's algorithms, which come from Node.js. They are pure functions, so
   // this adds no I/O.
-  const crypto = (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto');
+  const crypto = builtinModule<Crypto>('node:crypto');
   if (crypto === undefined) {
     throw wrongType('algorithm', "'md5' or a hash function, because node:crypto is not available", algorithm);
   }
   return slow((key) => crypto.createHash(algorithm).update(key).digest());
 }
 
-interface MaybeNode {
-  readonly process?: {
-    getBuiltinModule?(id: 'node:crypto'): {
-      createHash(algorithm: string): { update(text: string): { digest(): Uint8Array } };
-    };
-  };
+interface Crypto {
+  createHash(algorithm: string): { update(text: string): { digest(): Uint8Array } };
 }
 
 function fastMd5(): Digester {

@@ -8,8 +8,6 @@ import type { RingParts } from '../ring/core-ring.ts';
 import { defaultDialect } from '../ring/default-dialect.ts';
 import { imbalanceOf, meanWeightOf, weightUnitError, withWeightCheck } from '../ring/weight-scale.ts';
 
-declare const console: { warn(message: string): void };
-
 const MIN_MEAN_WEIGHT = 0.25;
 const MAX_MEAN_WEIGHT = 128;
 
@@ -29,6 +27,7 @@ export class WeightCheck {
     if (imbalance === undefined) return;
 
     this.hasWarned = true;
+    // biome-ignore lint/suspicious/noConsole: The caller has no other way to learn of it.
     console.warn(`openPool: ${imbalance} Pass it as placement: (nodes) => Ring.of(nodes, { weightUnit }).`);
   }
 }

@@ -12,8 +12,6 @@ import type { RingParts } from './core-ring.ts';
 import { defaultDialect } from './default-dialect.ts';
 import type { PointTable } from './points.ts';
 
-declare const console: { warn(message: string): void };
-
 type Parts = RingParts<RingNode>;
 
 /** Mean weights that need no check. */
@@ -92,6 +90,7 @@ export function watchedChange<P extends Parts>(before: Parts, after: P): P {
 
   watch.isDone = true;
   // A ring that was stored with its imbalance has probably been given a unit of 1 on purpose.
+  // biome-ignore lint/suspicious/noConsole: The caller has no other way to learn of it.
   if (imbalanceOf(before) === undefined) console.warn(`Ring: after this change, ${imbalance}`);
   return after;
 }

@@ -55,8 +55,8 @@ export function reporterOf(
   const key = prefix + name;
 
   const toConsole: Reporter = (error) => {
-    const { console } = globalThis as { console?: { error(...parts: unknown[]): void } };
-    console?.error('dsys error: %s(%s):', recipe, JSON.stringify(key), error);
+    // biome-ignore lint/suspicious/noConsole: Without a log or a handler, the error would be lost.
+    console.error('dsys error: %s(%s):', recipe, JSON.stringify(key), error);
   };
 
   const toLog: Reporter = (error, message = 'background task failed', fields = {}) => {

@@ -2,20 +2,15 @@
  * One-shot SHA-256. Uses `node:crypto`, which is pure and ten times faster, and falls back to `@noble/hashes` in other
  * runtimes.
  */
+import { builtinModule } from '@dsys/codec';
 import { sha256 as sha256OfNoble } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 
 interface Crypto {
   hash?(algorithm: 'sha256', bytes: Uint8Array, encoding: 'hex'): string;
   hash?(algorithm: 'sha256', bytes: Uint8Array, encoding: 'buffer'): Uint8Array;
 }
 
-interface MaybeNode {
-  readonly process?: { getBuiltinModule?(id: 'node:crypto'): Crypto | undefined };
-}
-
-const crypto: Crypto | undefined = /* @__PURE__ */ (() =>
-  (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto'))();
+const crypto = /* @__PURE__ */ builtinModule<Crypto>('node:crypto');
 
 /** Returns the 32-byte digest. */
 export const sha256Bytes = (bytes: Uint8Array): Uint8Array =>
@@ -23,4 +18,4 @@ export const sha256Bytes = (bytes: Uint8Array): Uint8Array =>
 
 /** Returns the digest in hexadecimal. */
 export const sha256Text = (bytes: Uint8Array): string =>
-  crypto?.hash === undefined ? bytesToHex(sha256OfNoble(bytes)) : crypto.hash('sha256', bytes, 'hex');
+  crypto?.hash === undefined ? sha256OfNoble(bytes).toHex() : crypto.hash('sha256', bytes, 'hex');

@@ -2,6 +2,7 @@
  * A worker thread that verifies signatures with `node:crypto`. Its source is an inline string, so that bundlers need no
  * second file.
  */
+import { builtinModule, nodeProcess } from '@dsys/codec';
 import type { PublicKey } from '../keys/index.ts';
 
 /** A thread that is running or starting. */
@@ -62,34 +63,24 @@ interface NodeWorker {
   unref(): void;
 }
 
-interface Modules {
-  'node:worker_threads': { readonly Worker: new (program: string, options: object) => NodeWorker };
-  'node:os': { availableParallelism(): number };
+interface WorkerThreads {
+  readonly Worker: new (program: string, options: object) => NodeWorker;
 }
 
-interface MaybeNode {
-  readonly process?: {
-    getBuiltinModule?(name: string): unknown;
-    /** Defined only if the permission model is enabled. */
-    readonly permission?: { has(scope: 'worker'): boolean };
-  };
-}
-
-/** Returns a Node.js built-in module, or undefined in other runtimes. */
-function builtin<Name extends keyof Modules>(name: Name): Modules[Name] | undefined {
-  return (globalThis as MaybeNode).process?.getBuiltinModule?.(name) as Modules[Name] | undefined;
+interface Os {
+  availableParallelism(): number;
 }
 
 /** Returns the number of processors minus one, within 1 to 4, or 0 if worker threads are missing or forbidden. */
 export function threadsByDefault(): number {
-  if (builtin('node:worker_threads') === undefined) return 0;
-  if ((globalThis as MaybeNode).process?.permission?.has('worker') === false) return 0;
-  return Math.max(1, Math.min(4, (builtin('node:os')?.availableParallelism() ?? 1) - 1));
+  if (builtinModule('node:worker_threads') === undefined) return 0;
+  if (nodeProcess()?.permission?.has('worker') === false) return 0;
+  return Math.max(1, Math.min(4, (builtinModule<Os>('node:os')?.availableParallelism() ?? 1) - 1));
 }
 
 /** Starts a thread. It keeps the process alive only while it has work. */
 export function openThread({ onVerdicts, onDeath }: ThreadHooks): Thread {
-  const { Worker } = builtin('node:worker_threads')!;
+  const { Worker } = builtinModule<WorkerThreads>('node:worker_threads')!;
   // Do not inherit the process's flags, such as a TypeScript loader.
   const worker = new Worker(PROGRAM, { eval: true, execArgv: [], env: {}, name: 'pbft-verifier' });
   let [open, isOver] = [0, false];

@@ -2,7 +2,7 @@
  * Ed25519 from `node:crypto`, which Deno and Bun also provide. These functions are pure, so they do not break
  * determinism.
  */
-import { joinBytes } from '@dsys/codec';
+import { builtinModule, joinBytes } from '@dsys/codec';
 import type { Ed25519 } from './algorithm.ts';
 import { isWellFormed } from './signature.ts';
 
@@ -20,10 +20,6 @@ interface Crypto {
   verify(algorithm: null, message: Uint8Array, key: object, signature: Uint8Array): boolean;
 }
 
-interface MaybeNode {
-  readonly process?: { getBuiltinModule?(id: 'node:crypto'): Crypto | undefined };
-}
-
 /** DER prefixes of a public and of a private key (RFC 8410). The 32 key bytes follow. */
 const SPKI_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0);
 const PKCS8_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(
@@ -32,7 +28,7 @@ const PKCS8_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(
 
 /** Returns null if the runtime has no `node:crypto`, or if it was built without Ed25519. */
 export function nativeEd25519(): Ed25519 | null {
-  const crypto = (globalThis as MaybeNode).process?.getBuiltinModule?.('node:crypto');
+  const crypto = builtinModule<Crypto>('node:crypto');
   if (crypto?.createPublicKey === undefined) return null;
 
   const native: Ed25519 = {

@@ -3,7 +3,6 @@ import { heapLimitBytes } from '@dsys/core/driver';
 
 /** Returns a random number from 1 to 2^48 − 1. */
 export function randomDiskId(): number {
-  const { crypto } = globalThis as unknown as { readonly crypto: { getRandomValues(words: Uint32Array): Uint32Array } };
   const [low, high] = crypto.getRandomValues(new Uint32Array(2));
   return Math.max(1, low! + (high! & 0xffff) * 2 ** 32);
 }

@@ -1,4 +1,4 @@
-import { builtIn } from './turn.ts';
+import { builtinModule } from '@dsys/codec';
 
 const STREAMS = ['Inflate', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress'];
 
@@ -12,7 +12,7 @@ let prototypes: ZlibHandle[] | undefined;
  * unlike the module's exports, they also see a call through a saved reference, such as `promisify(gzip)`.
  */
 export function zlibHandlePrototypes(): ZlibHandle[] {
-  const zlib = builtIn('node:zlib');
+  const zlib = builtinModule('node:zlib');
   prototypes ??= STREAMS.flatMap((name) => {
     const stream = (zlib?.[`create${name}`] as (() => { _handle?: ZlibHandle; close(): void }) | undefined)?.();
     const found = stream?._handle?.writeSync === undefined ? [] : [Object.getPrototypeOf(stream._handle)];

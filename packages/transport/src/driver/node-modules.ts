@@ -1,4 +1,5 @@
 /** The parts of Node.js for certificates and DNS. They load on first use, because clients for browsers import them. */
+import { builtinModule } from '@dsys/codec';
 
 /** An `X509Certificate` from `node:crypto`. */
 export interface Certificate {
@@ -40,8 +41,7 @@ interface Modules {
 }
 
 export function builtin<Name extends keyof Modules>(name: Name): Modules[Name] {
-  const { process } = globalThis as { process?: { getBuiltinModule?(name: string): unknown } };
-  const found = process?.getBuiltinModule?.(name);
+  const found = builtinModule<Modules[Name]>(name);
   if (found === undefined) throw new Error(`this runtime has no ${name}: TCP and the tls option require Node.js`);
-  return found as Modules[Name];
+  return found;
 }

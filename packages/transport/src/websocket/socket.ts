@@ -1,3 +1,4 @@
+import { nodeProcess } from '@dsys/codec';
 import type { Link, Pipe } from '../piped/link.ts';
 
 /** An event of a socket: a message with its bytes as `data`, or a close with its reason. */
@@ -44,8 +45,7 @@ const LARGEST_INFLATED_BYTES = (4 << 20) - 64;
  * inflates to more than 4 MiB, and has no option for that (https://github.com/nodejs/undici/issues/4899). The handshake therefore advertises this limit, and the peer's `send` returns `too-large`.
  */
 export function largestFrameOf({ extensions = '', terminate }: WebSocketLike): number {
-  const { process } = globalThis as { process?: { versions?: { undici?: string } } };
-  const isNodeBuiltIn = terminate === undefined && process?.versions?.undici !== undefined;
+  const isNodeBuiltIn = terminate === undefined && nodeProcess()?.versions?.undici !== undefined;
   return isNodeBuiltIn && extensions.includes('permessage-deflate') ? LARGEST_INFLATED_BYTES : Infinity;
 }
 

@@ -5,6 +5,7 @@
  * happened to start them. A callback that reads its tenant from that context would then get another request's. So a
  * callback that is stored, instead of being called after an `await`, is bound where the application passes it in.
  */
+import { builtinModule } from '@dsys/codec';
 
 interface AsyncHooks {
   /** See https://nodejs.org/api/async_context.html#class-asyncresource. */
@@ -13,16 +14,11 @@ interface AsyncHooks {
   ) => { runInAsyncScope<A extends unknown[], R>(callback: (...args: A) => R, self: undefined, ...args: A): R };
 }
 
-interface Globals {
-  readonly process?: { getBuiltinModule?(name: 'node:async_hooks'): AsyncHooks | undefined };
-  readonly navigator?: { readonly userAgent?: string };
-}
-
 /** Browsers have no async context, and Cloudflare Workers throw if one request enters that of another. */
-const hooks = /* @__PURE__ */ (({ process, navigator }: Globals) =>
-  navigator?.userAgent === 'Cloudflare-Workers' ? undefined : process?.getBuiltinModule?.('node:async_hooks'))(
-  globalThis as Globals,
-);
+const hooks = /* @__PURE__ */ (() =>
+  globalThis.navigator?.userAgent === 'Cloudflare-Workers'
+    ? undefined
+    : builtinModule<AsyncHooks>('node:async_hooks'))();
 
 /** Returns a function that calls `callback` in the current async context, wherever it is called from. */
 export function bindContext<A extends unknown[], R>(callback: (...args: A) => R): (...args: A) => R {

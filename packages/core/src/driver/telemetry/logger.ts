@@ -48,8 +48,8 @@ function adapt(given: Logger): Log {
 
 const logToConsole: Log = (level, message, fields) => {
   if (level !== 'warn' && level !== 'error') return;
-  const { console } = globalThis as { console?: { error(line: string): void } };
-  console?.error(withoutControls(`dsys ${level}: ${message} ${JSON.stringify(fields)}`));
+  // biome-ignore lint/suspicious/noConsole: This is the default log.
+  console.error(withoutControls(`dsys ${level}: ${message} ${JSON.stringify(fields)}`));
 };
 
 /** Messages quote remote nodes, which must not be able to forge a line or to control the terminal. */

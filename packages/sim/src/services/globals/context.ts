@@ -3,8 +3,8 @@
  * with an event's microtasks, but ordinary code also continues in `process.nextTick`. The storage slows down every
  * promise, so it is enabled only during runs that have simulated globals.
  */
+import { builtinModule } from '@dsys/codec';
 import type { Caller } from '../sandbox.ts';
-import { builtIn } from '../turn.ts';
 
 /** Implementations by path, such as `Date.now` or `node:timers.setTimeout`. All processes have the same paths. */
 export type Implementations = Readonly<Record<string, (...args: never[]) => unknown>>;
@@ -35,7 +35,7 @@ export const hasContexts = (): boolean => storage !== null;
 
 /** Returns the function that disables the storage again. */
 export function enableContexts(): () => void {
-  hooks = builtIn('node:async_hooks') as AsyncHooks | undefined;
+  hooks = builtinModule<AsyncHooks>('node:async_hooks');
   if (hooks === undefined) throw new TypeError("globals: 'simulated' requires Node.js; in other runtimes, use env");
   storage = new hooks.AsyncLocalStorage();
   return () => {

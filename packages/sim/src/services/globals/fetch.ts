@@ -9,7 +9,6 @@ declare const Request: new (
   init?: object,
 ) => WebMessage & { url: string; method: string; redirect: string; signal: AbortSignal };
 declare const Response: new (body: unknown, init: object) => WebMessage & { status: number; statusText: string };
-declare const URL: new (url: string, base?: string) => { href: string; hostname: string; origin: string };
 
 const MAX_REDIRECTS = 20;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];

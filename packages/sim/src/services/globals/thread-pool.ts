@@ -3,10 +3,10 @@
  * a simulated timer delivers its result. Work with a random result is refused.
  */
 
+import { builtinModule } from '@dsys/codec';
 import { SUBTLE_METHODS } from '../forbidden.ts';
 import { locate, replace } from '../replace.ts';
 import { RealWorldError } from '../sandbox.ts';
-import { builtIn } from '../turn.ts';
 import { type ZlibHandle, zlibHandlePrototypes } from '../zlib-handles.ts';
 import { currentProcess, type ProcessContext, runIn } from './context.ts';
 
@@ -114,7 +114,7 @@ function simulateCryptoJobs(): () => void {
     };
   }
 
-  const createHook = builtIn('node:async_hooks')!['createHook'] as Callable;
+  const createHook = builtinModule('node:async_hooks')!['createHook'] as Callable;
   const hook = createHook({ init }) as { enable(): void; disable(): void };
   hook.enable();
   return () => hook.disable();
