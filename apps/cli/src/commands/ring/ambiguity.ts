@@ -3,9 +3,8 @@
  * names an unambiguous spelling for both meanings.
  */
 import { showText } from '../../shared/key.ts';
-import type { Row } from './cells.ts';
 import type { Table } from './columns.ts';
-import type { Fail } from './listing.ts';
+import type { Fail, Row } from './lines.ts';
 
 const TITLE_WORDS =
   /^(?:addr|address|backend|dns|endpoint|fqdn|host|id|instance|ip|ipv[46]|list|machine|member|name|node|server|target|upstream|ur[il])(?:e?s)?$/i;

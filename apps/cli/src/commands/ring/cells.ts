@@ -1,21 +1,9 @@
 /** Cuts the lines of a node list into cells: at the tabs of pasted cells, at the separator of CSV, or at spaces. */
 import { type CsvError, parse } from 'csv-parse/sync';
-import { type ErrorCell, errorCellOf } from './error-values.ts';
-import { type Fail, LINE_HINT, type WrittenLine } from './listing.ts';
+import { errorCellOf } from './error-values.ts';
+import type { Fail, Row, WrittenLine } from './lines.ts';
+import { LINE_HINT } from './listing.ts';
 import { about } from './proxy/errors.ts';
-
-/** A line that was cut into cells. */
-export interface Row {
-  readonly where: string;
-  readonly cells: readonly string[];
-  /** Whether a weight may be written as `1,5`. */
-  readonly hasDecimalComma?: boolean;
-  /** The text of the line, if it was cut at spaces. */
-  readonly spacedText?: string;
-  /** Whether the row was written as `id=weight`. */
-  readonly hasExplicitWeight?: boolean;
-  readonly errorCell?: ErrorCell | undefined;
-}
 
 /** Whether the cells of a line, without their quotes, are a header. */
 type IsHeader = (cells: readonly string[]) => boolean;

@@ -3,8 +3,7 @@
  * spellings of them, such as `IP address`.
  */
 import { showText } from '../../shared/key.ts';
-import type { Row } from './cells.ts';
-import type { Fail, WrittenLine } from './listing.ts';
+import type { Fail, Row, WrittenLine } from './lines.ts';
 import { misspelt } from './misspellings.ts';
 
 export type Column = 'id' | 'name' | 'host' | 'port' | 'weight' | 'zone';

@@ -21,7 +21,7 @@ import {
   usedColumnsOf,
 } from './columns.ts';
 import { checkNotErrorValue } from './error-values.ts';
-import type { Fail, WrittenLine } from './listing.ts';
+import type { Fail, WrittenLine } from './lines.ts';
 
 const SPACES = /\s+/;
 const DELIMITERS = /[,;\t]/;

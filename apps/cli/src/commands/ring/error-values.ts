@@ -3,15 +3,10 @@
  * port, weight or zone.
  */
 import { type Column, NO_HEAD, type Table, usedColumnsOf } from './columns.ts';
-import type { Fail, WrittenLine } from './listing.ts';
+import type { ErrorCell, Fail, WrittenLine } from './lines.ts';
 
 /** The values that ERROR.TYPE numbers (https://support.google.com/docs/answer/3238305), and two of Excel's array formulas. */
 const ERROR_VALUE = /^#(?:N\/A|NAME\?|(?:NULL|DIV\/0|VALUE|REF|NUM|SPILL|CALC)!)(?=$|[\s,;|])/;
-
-export interface ErrorCell {
-  readonly value: string;
-  readonly column: number;
-}
 
 /** Returns the cell at which a line was cut off, if its comment is really an error value. */
 export function errorCellOf({ text, comment = '' }: WrittenLine, separator: string | RegExp): ErrorCell | undefined {

@@ -5,9 +5,8 @@
  *     NAME,NODE              either column may identify the nodes
  */
 import { showText } from '../../shared/key.ts';
-import type { Row } from './cells.ts';
 import { COLUMNS, type Head, idColumnOf, isColumn, isIdTitle } from './columns.ts';
-import type { Fail } from './listing.ts';
+import type { Fail, Row } from './lines.ts';
 
 /** Throws if the ID column would be a guess. `names` are the header's lowercase names. */
 export function checkIdColumn(rows: readonly Row[], head: Head, names: readonly string[], fail: Fail): void {

@@ -1,25 +1,12 @@
 import { type Member, Rendezvous, type RingNodeObject } from '@dsys/hashring';
 import type { SlotRange } from '@dsys/hashring/compat';
-import type { CommandError } from '../../shared/exit.ts';
 import { showText } from '../../shared/key.ts';
 import { checkNotRange } from './ambiguity.ts';
+import type { Fail } from './lines.ts';
 
 /** A node of a list. It has weight and zone if they were given, and slots for a Redis Cluster. */
 export interface ListedNode extends RingNodeObject {
   readonly slots?: readonly SlotRange[] | undefined;
-}
-
-/** Creates the error for an invalid list: an input error for a file, or a usage error for an argument. */
-export type Fail = (message: string, hint: string) => CommandError;
-
-/** A trimmed, non-empty line and its location, such as `servers.txt:4`. */
-export interface WrittenLine {
-  readonly where: string;
-  readonly text: string;
-  /** The white space before `text`. In pasted cells, each of its tabs is an empty cell. */
-  readonly indent?: string;
-  /** The comment that was removed from the end of `text`, with the white space before it. */
-  readonly comment?: string;
 }
 
 /** How a list was read, as `dsys ring nodes` shows it. */

@@ -2,7 +2,7 @@
 import type { Context } from '../../shared/context.ts';
 import { inputError } from '../../shared/exit.ts';
 import { showText } from '../../shared/key.ts';
-import type { NodeList } from './nodes.ts';
+import type { NodeList } from './node-list.ts';
 
 /** Returns one form for strings that differ only in case, surrounding spaces, a final dot or Unicode normalization. */
 export const foldedOf = (text: string): string => text.normalize('NFKC').trim().toLowerCase().replace(/\.$/, '');

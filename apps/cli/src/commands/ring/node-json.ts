@@ -4,7 +4,8 @@ import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { inputError } from '../../shared/exit.ts';
 import { showText } from '../../shared/key.ts';
 import { dialectOf } from './dialect-names.ts';
-import { type Fail, type ListedNode, Listing, type Reading } from './listing.ts';
+import type { Fail } from './lines.ts';
+import { type ListedNode, Listing, type Reading } from './listing.ts';
 import { misspelt } from './misspellings.ts';
 
 /** The nodes of a ring, and how it places keys. */

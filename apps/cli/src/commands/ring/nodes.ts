@@ -9,25 +9,13 @@ import { LineReader } from '../../shared/lines.ts';
 import { Source } from '../../shared/source.ts';
 import { nearest } from '../../shared/suggest.ts';
 import { textOf } from '../../shared/text.ts';
-import { type Fail, type ListedNode, Listing, type Reading } from './listing.ts';
+import type { Fail } from './lines.ts';
+import { Listing } from './listing.ts';
 import { checkLookAlikes } from './look-alikes.ts';
 import { isJson, nodesOfJson, ringOfBytes } from './node-json.ts';
+import type { NodeList } from './node-list.ts';
 import { addText } from './node-text.ts';
-import type { ProxyConfig } from './proxy/types.ts';
 import { addItems } from './rows.ts';
-
-export interface NodeList {
-  /** The name of the list in messages: `--nodes`, `servers.txt`. */
-  readonly source: string;
-  readonly nodes: readonly ListedNode[];
-  readonly reading: Reading;
-  /** How the ring places keys, when the list came from a stored ring. */
-  readonly snapshot?:
-    | { readonly dialect: string; readonly pointsPerNode: number; readonly weightUnit: number }
-    | undefined;
-  /** How the proxy places keys, when the list came from its configuration. */
-  readonly proxy?: ProxyConfig | undefined;
-}
 
 /** The option `--nodes`, for a command to add. */
 export const nodesOption = (): Option =>

@@ -27,7 +27,7 @@ import { showText } from '../../shared/key.ts';
 import { count, plural } from '../../shared/table.ts';
 import { dialectOf, dialects, parseDialect } from './dialect-names.ts';
 import { type ListedNode, memberOf, weightOf } from './listing.ts';
-import type { NodeList } from './nodes.ts';
+import type { NodeList } from './node-list.ts';
 import { notFollowed, type ProxyChoice, proxyDialect } from './proxy/dialect.ts';
 
 /** The options that choose a placement. */

@@ -8,7 +8,7 @@ import { count } from '../../shared/table.ts';
 import { type ChangeOptions, changeOptions, readChange } from './change.ts';
 import { planMoves, sampledMoves } from './moves.ts';
 import { movesText } from './moves-text.ts';
-import type { NodeList } from './nodes.ts';
+import type { NodeList } from './node-list.ts';
 import { type Placed, type PlacementOptions, place, placementOptions, warn } from './placements.ts';
 import { checkPlanFits } from './plan-size.ts';
 

@@ -2,10 +2,10 @@
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { showText } from '../../shared/key.ts';
 import { checkNotPort, checkNotTitle } from './ambiguity.ts';
-import type { Row } from './cells.ts';
 import { COLUMNS, type Column, canBeNode, type Head, NO_HEAD, usedColumnsOf } from './columns.ts';
 import { checkNotErrorValue } from './error-values.ts';
-import { type Fail, LINE_HINT, type Listing, weightOf } from './listing.ts';
+import type { Fail, Row } from './lines.ts';
+import { LINE_HINT, type Listing, weightOf } from './listing.ts';
 
 /** Adds the rows after a header. */
 export function addTable(listing: Listing, rows: readonly Row[], head: Head, fail: Fail): void {

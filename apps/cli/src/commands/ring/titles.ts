@@ -1,6 +1,7 @@
 /** Skips the title rows that a spreadsheet may have above the header of a table of nodes. */
 import { showText } from '../../shared/key.ts';
-import type { Fail, Listing, WrittenLine } from './listing.ts';
+import type { Fail, WrittenLine } from './lines.ts';
+import type { Listing } from './listing.ts';
 
 /** The parts of the reader of node lists that tell a title from a node. */
 export interface TableReader {

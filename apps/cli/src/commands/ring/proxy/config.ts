@@ -2,7 +2,8 @@
  * Reads the servers and placement settings from the configuration of twemproxy, nginx or HAProxy. The text may be a
  * whole file with one group of servers, that group alone, or only its server lines.
  */
-import type { Fail, Listing, WrittenLine } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
+import type { Listing } from '../listing.ts';
 import { isHaproxy, readHaproxy } from './haproxy.ts';
 import { isNginx, readNginx } from './nginx.ts';
 import { isTwemproxy, readTwemproxy } from './twemproxy.ts';

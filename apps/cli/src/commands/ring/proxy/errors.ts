@@ -1,7 +1,7 @@
 /** The messages that the readers of all three proxies share. */
 import type { CommandError } from '../../../shared/exit.ts';
 import { showText } from '../../../shared/key.ts';
-import type { Fail, WrittenLine } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
 import type { Unsupported } from './types.ts';
 
 export const secondGroup = (fail: Fail, where: string): CommandError =>

@@ -1,5 +1,5 @@
 /** Parses a HAProxy configuration into its one backend: the servers, and the settings that apply to them. */
-import type { Fail, WrittenLine } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
 import { about, foreignLine, secondGroup } from './errors.ts';
 
 /** A line without its comment. `text` has single spaces between the words. */

@@ -10,7 +10,8 @@
  */
 import type { RingDialect } from '@dsys/hashring';
 import { type HaproxyHash, type HaproxyOptions, haproxy } from '@dsys/hashring/compat';
-import type { Fail, ListedNode, Listing, WrittenLine } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
+import type { ListedNode, Listing } from '../listing.ts';
 import { about, notHashed, notReproduced } from './errors.ts';
 import { type Backend, backendOf, type HaproxyServer, isServerLine, type Statement } from './haproxy-backend.ts';
 import type { ConfiguredDialect, ProxyConfig, Unsupported } from './types.ts';

@@ -9,7 +9,8 @@
  */
 import { nginx } from '@dsys/hashring/compat';
 import { isIdTitle } from '../columns.ts';
-import { type Fail, type Listing, type WrittenLine, weightOf } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
+import { type Listing, weightOf } from '../listing.ts';
 import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.ts';
 import type { ProxyConfig, Unsupported } from './types.ts';
 

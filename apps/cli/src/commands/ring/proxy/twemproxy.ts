@@ -10,7 +10,8 @@
  */
 import type { RingDialect } from '@dsys/hashring';
 import { nodesOf, type Server, type TwemproxyHash, twemproxy } from '@dsys/hashring/compat';
-import type { Fail, Listing, WrittenLine } from '../listing.ts';
+import type { Fail, WrittenLine } from '../lines.ts';
+import type { Listing } from '../listing.ts';
 import { about, foreignLine, notHashed, notReproduced, secondGroup } from './errors.ts';
 import type { ProxyConfig, Unsupported } from './types.ts';
 
