@@ -6,9 +6,9 @@
  *     └── texts ─┘ └─┘ └───┘ └────      words: integers, written directly to the lanes
  *                words bytes texts      bytes: concatenated
  *
- * Reading a string costs more than hashing it. On Node 20, reading a 16-character key takes 11 ns if the keys are
- * concatenated and encoded together. The alternatives are slower: 16 ns with `join`, 29 ns with `charCodeAt`, and 52 ns
- * with one `encodeInto` call per key.
+ * Reading a string costs more than hashing it. It is fastest to concatenate the keys and encode them together. For
+ * 16-character keys on Node.js 26, `join` takes about 1.5 times as long, `charCodeAt` 3 times, and one `encodeInto` call
+ * per key 5 times.
  */
 import { type HashedKey, hashedLanes } from '../keys/hashed-key.ts';
 import { isUint8Array } from '../keys/is-uint8-array.ts';

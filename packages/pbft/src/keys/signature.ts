@@ -1,7 +1,7 @@
 /**
  * Checks that run before every verifier, because libraries disagree about these signatures. With a key of prime order,
  * the neutral point is the only R of small order that can satisfy the verification equation. Its signer has used the
- * nonce 0, which Node.js 20 accepts and Node.js 26 rejects.
+ * nonce 0. Verifiers differ on that (Node.js 20 accepts it, and 26 rejects it), and replicas must agree in any runtime.
  */
 
 /** Size of an Ed25519 signature, in bytes. */

@@ -3,7 +3,7 @@
  *
  * Streams are reset and the session is destroyed only in a turn of their own. Node.js runs event handlers and promise
  * continuations while nghttp2 is still parsing, and closing a stream there is a use after free that crashes the process
- * (seen with Node.js 20.20).
+ * (seen with Node.js 20.20, and not known to be fixed in 26).
  */
 import {
   type ClientHttp2Session,

@@ -161,7 +161,7 @@ export abstract class Exchange implements Outbox<Fields> {
 
   reset(status: number = Status.RESOURCE_EXHAUSTED): void {
     this.closed(status);
-    // This may run while nghttp2 is parsing, and Node.js 20 can then free a stream that is still in use.
+    // This may run while nghttp2 is parsing, and destroying the stream then can crash the process (decision 82).
     setImmediate(() => this.destroy());
   }
 

@@ -22,7 +22,7 @@ export async function serve(options: TestEtcdOptions = {}) {
 
 export function clientOf(url: string) {
   const session = connect(url, { maxSessionMemory: 1024 }).on('error', () => undefined);
-  // Node.js 20 can crash if a session or stream is destroyed while it parses, which is when a test's awaits resume.
+  // A test's awaits resume while nghttp2 is parsing, and destroying a session then can crash the process (decision 82).
   const disconnect = () => nextTurn().then(() => session.destroy());
   onTestFinished(disconnect);
 
