@@ -123,16 +123,7 @@ function report(verdicts: readonly Verdict[], seconds: number, { log }: CheckIo)
 
 /** Groups findings by remedy, so that each remedy is printed once. */
 function byTodo(findings: readonly Finding[]): Map<string, Finding[]> {
-  const groups = new Map<string, Finding[]>();
-  for (const finding of findings) {
-    const group = groups.get(finding.todo);
-    if (group === undefined) {
-      groups.set(finding.todo, [finding]);
-    } else {
-      group.push(finding);
-    }
-  }
-  return groups;
+  return Map.groupBy(findings, ({ todo }) => todo);
 }
 
 function asJson(verdicts: readonly Verdict[]): unknown {

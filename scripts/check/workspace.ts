@@ -69,17 +69,11 @@ export function readRepository(root: string): Repository {
   const sources = new Map<string, ts.SourceFile>();
 
   function text(file: string): string {
-    let found = texts.get(file);
-    if (found === undefined) texts.set(file, (found = readFileSync(join(root, file), 'utf8')));
-    return found;
+    return texts.getOrInsertComputed(file, () => readFileSync(join(root, file), 'utf8'));
   }
 
   function source(file: string): ts.SourceFile {
-    let found = sources.get(file);
-    if (found === undefined) {
-      sources.set(file, (found = ts.createSourceFile(file, text(file), ts.ScriptTarget.Latest, true)));
-    }
-    return found;
+    return sources.getOrInsertComputed(file, () => ts.createSourceFile(file, text(file), ts.ScriptTarget.Latest, true));
   }
 
   return { root, members: readMembers(root), files: listFiles(root), text, source };

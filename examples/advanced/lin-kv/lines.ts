@@ -34,7 +34,7 @@ export class LineTransport implements Transport {
     if (this.isClosed) return 'closed';
     if (frame.length > this.maxFrameBytes) return 'too-large';
     if (process.stdout.writableLength > MOST_WAITING) return 'full';
-    say(this.self, to, { type: this.type, frame: Buffer.from(frame).toString('base64') });
+    say(this.self, to, { type: this.type, frame: frame.toBase64() });
     return 'queued';
   }
 

@@ -164,7 +164,7 @@ class MaelstromNode {
   }
 
   private async forward(leader: string, name: string, command: Uint8Array): Promise<Result | null> {
-    say(this.id, leader, { type: 'forward', name, command: Buffer.from(command).toString('base64') });
+    say(this.id, leader, { type: 'forward', name, command: command.toBase64() });
     const result = await new Promise<Result | null>((resolve) => {
       this.forwarded.set(name, resolve);
       setTimeout(() => resolve(null), FORWARD_MS);

@@ -86,8 +86,8 @@ export class DatabaseFile {
   /** Yields the database as it was at the first `next()`. */
   async *stream(): AsyncGenerator<Uint8Array> {
     const earlier = this.streams.at(-1);
-    let end!: () => void;
-    this.streams.push(new Promise((resolve) => (end = resolve)));
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    this.streams.push(ended);
 
     try {
       // An earlier stream ends with a checkpoint, which captures this stream's state.

@@ -88,7 +88,7 @@ export function createApi(
 /** JSON has no bytes or bigints, so responses have them as strings: in base64, and in decimal. */
 function asJson(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
-  if (original instanceof Uint8Array) return Buffer.from(original).toString('base64');
+  if (original instanceof Uint8Array) return original.toBase64();
   return typeof value === 'bigint' ? String(value) : value;
 }
 

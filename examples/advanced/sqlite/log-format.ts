@@ -37,7 +37,7 @@ export const decode = <T>(bytes: Uint8Array): T => JSON.parse(new TextDecoder().
 function tag(this: Record<string, unknown>, key: string, value: unknown): unknown {
   // For a Buffer, `value` is already the result of its toJSON().
   const original = this[key];
-  if (original instanceof Uint8Array) return `$b${Buffer.from(original).toString('base64')}`;
+  if (original instanceof Uint8Array) return `$b${original.toBase64()}`;
   if (typeof original === 'bigint') return `$i${original}`;
   return typeof value === 'string' && value.startsWith('$') ? `$t${value}` : value;
 }

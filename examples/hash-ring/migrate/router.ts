@@ -62,8 +62,7 @@ export class Router {
 
   storeOf({ address }: Pick<Server, 'address'>): Store {
     if (this.isClosed) throw new Error('the client is closed');
-    if (!this.stores.has(address)) this.stores.set(address, this.options.connect(address));
-    return this.stores.get(address)!;
+    return this.stores.getOrInsertComputed(address, () => this.options.connect(address));
   }
 
   /** Asks the seeds and all known servers for their layouts. It ignores those that fail. */

@@ -16,8 +16,7 @@ export async function askSeeds(seeds: readonly string[], storeOf: (address: stri
       if (record === null) throw new Error(`${address} has none (for a new ring, run "admin.ts init" first)`);
 
       const { ringId } = parseRecord(record);
-      const records = (rings.get(ringId) ?? new Map()).set(address, record);
-      rings.set(ringId, records);
+      const records = rings.getOrInsert(ringId, new Map()).set(address, record);
       if (records.size > addresses.length / 2) resolve(records);
     }
     void Promise.all(addresses.map((address) => ask(address).catch((error) => errors.push(error)))).then(() =>

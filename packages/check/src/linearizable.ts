@@ -129,16 +129,7 @@ export class LinearizabilitySearch<S> {
     this.model = model;
     this.explainSteps = checkedSteps(explainSteps);
 
-    const byKey = new Map<string, Operation[]>();
-    for (const operation of operationsOf(history)) {
-      const part = byKey.get(operation.key);
-      if (part === undefined) {
-        byKey.set(operation.key, [operation]);
-      } else {
-        part.push(operation);
-      }
-    }
-
+    const byKey = Map.groupBy(operationsOf(history), ({ key }) => key);
     for (const [key, operations] of byKey) this.parts.push({ key, operations, search: null });
   }
 

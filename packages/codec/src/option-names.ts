@@ -113,7 +113,7 @@ function nearestName(name: string, names: object): string | undefined {
   let bestScore = 0.4; // Below this score, a suggestion is more likely to mislead than to help.
   for (const candidate of Object.keys(names)) {
     const pairs = letterPairs(candidate);
-    const score = (2 * [...pairs].filter((pair) => wanted.has(pair)).length) / (pairs.size + wanted.size);
+    const score = (2 * pairs.intersection(wanted).size) / (pairs.size + wanted.size);
     if (score > bestScore) [nearest, bestScore] = [candidate, score];
   }
   return nearest;

@@ -1,7 +1,7 @@
 /** The same seeds in other engines: another Node where there is one, and Debian's Chromium. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, testWith } from '@dsys/machine-kit';
+import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, POLYFILLS, testWith } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { OWN_ERRORS } from './run-endings.ts';
 
@@ -38,7 +38,7 @@ describe('traces agree', () => {
   });
 
   function run(node: string): unknown {
-    const program = `${bundle};all().then((found) => console.log(JSON.stringify(found)))`;
+    const program = `${POLYFILLS}${bundle};all().then((found) => console.log(JSON.stringify(found)))`;
     return JSON.parse(execFileSync(node, ['-'], { input: program, encoding: 'utf8' }));
   }
 });

@@ -85,7 +85,7 @@ function listIssues(
   const reportersOf = new Map<string, string[]>();
   for (const { status } of found) {
     for (const { detail } of status === null ? [] : issuesOf(status.health)) {
-      reportersOf.set(detail, [...(reportersOf.get(detail) ?? []), showText(status!.id)]);
+      reportersOf.getOrInsert(detail, []).push(showText(status!.id));
     }
   }
   const lines = Array.from(

@@ -102,8 +102,7 @@ export class Phases {
   async awaitRecovery({ isLast }: { isLast: boolean }): Promise<boolean> {
     while (this.round !== undefined) await this.round.done;
     let remaining = this.clients.length;
-    let finish: () => void;
-    const done = new Promise<void>((resolve) => (finish = resolve));
+    const { promise: done, resolve: finish } = Promise.withResolvers<void>();
 
     const arrive = (): Promise<void> => {
       remaining--;

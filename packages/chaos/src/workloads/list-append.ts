@@ -167,7 +167,7 @@ function checkFinalReads(history: readonly RecordedEvent[]): Anomaly[] {
   const finalLists = new Map<unknown, Map<unknown, ReadonlySet<unknown>>>();
   for (const { process, step, start } of steps) {
     if (step[0] === 'r' && start > lastAppend) {
-      finalLists.set(step[1], (finalLists.get(step[1]) ?? new Map()).set(process, new Set(step[2])));
+      finalLists.getOrInsert(step[1], new Map()).set(process, new Set(step[2]));
     }
   }
 

@@ -64,8 +64,7 @@ export function lockWorkload<Handle>(options: LockOptions<Handle>): Workload {
   const owners = new WeakMap<WorkloadClient, Owner>();
 
   async function withLock(client: WorkloadClient, work: () => unknown): Promise<boolean> {
-    const owner = owners.get(client) ?? { lateStarted: 0, lateFinished: 0 };
-    owners.set(client, owner);
+    const owner = owners.getOrInsert(client, { lateStarted: 0, lateFinished: 0 });
     const { lateFinished } = owner;
     let handle: Handle | undefined;
     const isAcquired = await client.perform({ f: 'acquire' }, async (context) => {

@@ -129,7 +129,7 @@ function printer<T>(rules: Rules<T>, inner: Print<unknown> | undefined, hasLabel
     if (typeof value === 'string') return JSON.stringify(value);
     if (typeof value !== 'object') return `${value}`;
     if (value === null) return '-';
-    if (isUint8Array(value)) return hex(value);
+    if (isUint8Array(value)) return `x${value.toHex()}`;
     if (Symbol.iterator in value) return items(value as Iterable<unknown>, context);
     const { tag, properties } = shapeOf(Object.keys(value));
     let printed = tag;
@@ -178,10 +178,4 @@ function tagOf(keys: string): string {
   let hash = 0x811c9dc5;
   for (let i = 0; i < keys.length; i++) hash = Math.imul(hash ^ keys.charCodeAt(i), 0x01000193);
   return (hash >>> 0).toString(36);
-}
-
-function hex(bytes: Uint8Array): string {
-  let digits = 'x';
-  for (let i = 0; i < bytes.length; i++) digits += (bytes[i]! + 0x100).toString(16).slice(1);
-  return digits;
 }

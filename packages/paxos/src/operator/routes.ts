@@ -116,7 +116,7 @@ function statusOf(node: PaxosNode): OperatorStatus {
     name,
     state,
     boot,
-    decision: decision && hexOf(decision),
+    decision: decision?.toHex() ?? null,
     ballot,
     promised,
     isVoter,
@@ -124,16 +124,4 @@ function statusOf(node: PaxosNode): OperatorStatus {
     warnings,
     health: node.health(),
   };
-}
-
-const DIGITS = new TextEncoder().encode('0123456789abcdef');
-
-/** Encodes into a byte array, because joining one string per byte would block the node for 25 seconds at 16 MiB. */
-function hexOf(bytes: Uint8Array): string {
-  const digits = new Uint8Array(2 * bytes.length);
-  for (let i = 0; i < bytes.length; i++) {
-    digits[2 * i] = DIGITS[bytes[i]! >> 4]!;
-    digits[2 * i + 1] = DIGITS[bytes[i]! & 15]!;
-  }
-  return new TextDecoder().decode(digits);
 }

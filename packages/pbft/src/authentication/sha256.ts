@@ -14,8 +14,8 @@ const crypto = /* @__PURE__ */ builtinModule<Crypto>('node:crypto');
 
 /** Returns the 32-byte digest. */
 export const sha256Bytes = (bytes: Uint8Array): Uint8Array =>
-  crypto?.hash === undefined ? sha256OfNoble(bytes) : crypto.hash('sha256', bytes, 'buffer');
+  crypto?.hash?.('sha256', bytes, 'buffer') ?? sha256OfNoble(bytes);
 
 /** Returns the digest in hexadecimal. */
 export const sha256Text = (bytes: Uint8Array): string =>
-  crypto?.hash === undefined ? sha256OfNoble(bytes).toHex() : crypto.hash('sha256', bytes, 'hex');
+  crypto?.hash?.('sha256', bytes, 'hex') ?? sha256OfNoble(bytes).toHex();

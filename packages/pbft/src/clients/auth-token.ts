@@ -4,7 +4,7 @@
  */
 import { ByteWriter, writeFixedBytes, writeString, wrongType } from '@dsys/codec';
 import type { NodeId } from '@dsys/transport';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import { type Cluster, checkCluster, type PbftCluster } from '../cluster.ts';
 import { type PublicKey, SIGNATURE_BYTES, SigningKey } from '../keys/index.ts';
 
@@ -46,7 +46,7 @@ export function clientCredentials(
   const cluster = checkCluster(of);
   if (!(key instanceof SigningKey)) throw wrongType('key', 'a SigningKey', key);
   if (typeof name !== 'string') throw wrongType('name', 'a string', name);
-  return { self: name, token: (replica) => bytesToHex(key.sign(textOf(cluster, replica, name))) };
+  return { self: name, token: (replica) => key.sign(textOf(cluster, replica, name)).toHex() };
 }
 
 /** Whether `token` was signed with `key` for this cluster, replica and client name. */

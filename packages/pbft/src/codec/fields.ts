@@ -24,7 +24,7 @@ import {
   writeVarint,
 } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import { continuesBundle } from '../bundles/bundle.ts';
 import type {
   Certificate,
@@ -71,7 +71,7 @@ function readDigest(reader: ByteReader, field: string): string {
   let known = READ[place];
   if (known === undefined || !isAt(reader.bytes, at, known.bytes)) {
     const bytes = Uint8Array.from(reader.bytes.subarray(at, at + DIGEST_BYTES));
-    known = { text: bytesToHex(bytes), bytes };
+    known = { text: bytes.toHex(), bytes };
     READ[place] = known;
   }
   return known.text;

@@ -2,14 +2,14 @@
 import { ByteReader, ByteWriter, readFixedBytes, writeFixedBytes } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES } from '@dsys/transport';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import type { CheckedChange, CheckpointId, Transition } from '../reconfiguration/types.ts';
 import { DIGEST, SEQUENCE } from './fields.ts';
 import { MAX_CHANGED_CLIENTS, MAX_CLIENT_BYTES, MAX_EPOCH, MAX_REPLICAS, SIGNATURE_BYTES } from './limits.ts';
 
 const hex = (byteCount: number): f.Plain<string> => ({
   write: (writer, text) => writeFixedBytes(writer, hexToBytes(text), byteCount),
-  read: (reader, field) => bytesToHex(readFixedBytes(reader, field, byteCount)),
+  read: (reader, field) => readFixedBytes(reader, field, byteCount).toHex(),
 });
 
 const PUBLIC_KEY = hex(32);

@@ -1,6 +1,6 @@
 /** Signs and checks the approvals that authorize a configuration change. */
 import { outOfRange, wrongType } from '@dsys/codec';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import { approvalText } from '../authentication/statement.ts';
 import { type Cluster, mustBeCluster } from '../cluster.ts';
 import type { Request } from '../message.ts';
@@ -41,7 +41,7 @@ export function approveChange(configuration: Cluster, change: ConfigurationChang
   const replica = replicas.findIndex(({ publicKey }) => publicKey === `${key.publicKey}`);
   if (replica === -1) throw outOfRange('key', `the key of a member of epoch ${epoch}`, `${key.publicKey}`);
 
-  const signature = bytesToHex(key.sign(approvalText(configuration, checked, replica)));
+  const signature = key.sign(approvalText(configuration, checked, replica)).toHex();
   return { epoch, change: checked, replica: replicas[replica]!.id, signature };
 }
 

@@ -6,7 +6,7 @@
  *     PRIVATE KEY   SEQUENCE { version, algorithm, OCTET STRING { OCTET STRING seed }, optional fields }
  */
 import { BrandedError, decodeBase64, isUint8Array, wrongType } from '@dsys/codec';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
+import { hexToBytes } from '@noble/hashes/utils.js';
 
 /** Size of a public or private key, in bytes. */
 const KEY_BYTES = 32;
@@ -105,7 +105,7 @@ function keyInDer(der: Uint8Array, kind: Kind): Uint8Array {
 
   const [fields] = take(der, TAG.sequence);
   const [algorithm, rest] = take(kind === 'private' ? take(fields, TAG.integer)[1] : fields, TAG.sequence);
-  const oid = bytesToHex(take(algorithm, TAG.oid)[0]);
+  const oid = take(algorithm, TAG.oid)[0].toHex();
   if (oid !== ED25519_OID) throw invalid(kind, otherAlgorithm(OTHER_OIDS[oid] ?? 'unknown'));
 
   const key =

@@ -5,7 +5,6 @@
  *                                                      └► publicKey ─► configuration ─► PublicKey.from ─► verify
  */
 import { isUint8Array, wrongType } from '@dsys/codec';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import type { Ed25519 } from './algorithm.ts';
 import { checkPoint, portableEd25519, publicKeyOf } from './ed25519.ts';
 import { BadKey, parseKey } from './key-file.ts';
@@ -39,7 +38,7 @@ export class PublicKey {
   static from(key: Uint8Array | string): PublicKey {
     const bytes = parseKey(key, 'public');
     const fault = checkPoint(bytes);
-    if (fault !== null) throw new BadKey(`The public key ${bytesToHex(bytes)} ${fault}.`);
+    if (fault !== null) throw new BadKey(`The public key ${bytes.toHex()} ${fault}.`);
     return new PublicKey(bytes);
   }
 
@@ -57,7 +56,7 @@ export class PublicKey {
 
   /** Returns the key as 64 hexadecimal digits. */
   toString(): string {
-    return bytesToHex(this.bytes);
+    return this.bytes.toHex();
   }
 
   /** Returns the key as 64 hexadecimal digits, for JSON configuration files. */

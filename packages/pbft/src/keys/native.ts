@@ -21,10 +21,8 @@ interface Crypto {
 }
 
 /** DER prefixes of a public and of a private key (RFC 8410). The 32 key bytes follow. */
-const SPKI_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(0x30, 0x2a, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 3, 0x21, 0);
-const PKCS8_HEAD: Uint8Array = /* @__PURE__ */ Uint8Array.of(
-  ...[0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70, 4, 0x22, 4, 0x20],
-);
+const SPKI_HEAD = /* @__PURE__ */ Uint8Array.fromHex('302a300506032b6570032100');
+const PKCS8_HEAD = /* @__PURE__ */ Uint8Array.fromHex('302e020100300506032b657004220420');
 
 /** Returns null if the runtime has no `node:crypto`, or if it was built without Ed25519. */
 export function nativeEd25519(): Ed25519 | null {

@@ -15,7 +15,6 @@
 
 import { abortReceiving } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { mayRespond } from '../checkpoints/catch-up.ts';
 import { keepOwn } from '../checkpoints/checkpoints.ts';
 import type { BaseSnapshot } from '../checkpoints/state.ts';
@@ -90,7 +89,7 @@ export function onFinalCheckpoint(
   if (same.length < s.cluster.quorum) return;
 
   const signatures = same
-    .map((each) => ({ replica: each.replica, signature: bytesToHex(each.signature) }))
+    .map((each) => ({ replica: each.replica, signature: each.signature.toHex() }))
     .sort((a, b) => a.replica - b.replica);
   enterEpoch(s, { epoch: s.cluster.epoch, change, checkpoint: { sequence, bytes, digest }, signatures }, now, out);
 }

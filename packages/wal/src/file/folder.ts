@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path';
 import { wrongType } from '@dsys/codec';
 import { xxh64Bytes } from '@dsys/hash';
 import { WalError } from '../errors.ts';
-import { FORMAT_VERSION, LOG_ID_BYTES } from '../format/segment.ts';
+import { FORMAT_VERSION } from '../format/segment.ts';
 import type { SegmentFile } from '../format/walk.ts';
 import { errorCode, type FileSystem, readEntireFile } from './filesystem.ts';
 
@@ -107,7 +107,7 @@ export async function readFolder(files: FileSystem, folder: string): Promise<Fol
 
 /** Writes the line of the manifest. */
 export function manifestLine({ logId, segmentBytes }: Manifest): string {
-  const id = Buffer.from(logId).toString('hex');
+  const id = logId.toHex();
   const line = `dsys-wal ${FORMAT_VERSION} ${id} ${segmentBytes}`;
   return `${line} ${checksum(line)}\n`;
 }
@@ -131,12 +131,10 @@ export function parseManifest(text: string, folder: string): Manifest {
     );
   }
 
-  const logId = new Uint8Array(LOG_ID_BYTES);
-  for (let i = 0; i < LOG_ID_BYTES; i++) logId[i] = Number.parseInt(id!.slice(2 * i, 2 * i + 2), 16);
   if (version !== String(FORMAT_VERSION)) {
     throw new WalError('log-other-kind', `the log has the invalid format version ${version}`);
   }
-  return { logId, segmentBytes: Number(segmentBytes) };
+  return { logId: Uint8Array.fromHex(id!), segmentBytes: Number(segmentBytes) };
 }
 
 function checksum(line: string): string {

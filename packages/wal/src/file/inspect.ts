@@ -61,7 +61,7 @@ export async function* inspectLog(folder: string, options: InspectOptions = {}):
   if (contents?.manifest == null) throw new WalError('log-missing', `there is no log in ${path}`);
 
   const { manifest, segments, spares } = contents;
-  const logId = Buffer.from(manifest.logId).toString('hex');
+  const logId = manifest.logId.toHex();
   yield {
     type: 'log',
     folder: path,

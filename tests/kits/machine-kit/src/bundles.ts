@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
+import { POLYFILLS } from './polyfills.ts';
 import { newFolder } from './scratch.ts';
 
 /**
@@ -40,7 +41,7 @@ export class Bundles {
       logLevel: 'warning',
     });
 
-    writeFileSync(join(this.folder, 'register.mjs'), REGISTER);
+    writeFileSync(join(this.folder, 'register.mjs'), REGISTER + POLYFILLS);
   }
 
   /** Returns the Node.js arguments that run one of the files. */

@@ -14,9 +14,9 @@ export const USAGE = 'Type stop, start or restart and a member, such as "stop n1
 
 export class DevCluster {
   members: readonly DevMember[] = [];
+  private readonly exit = Promise.withResolvers<number>();
   /** Resolves with the exit code after a signal, or when a member fails. */
-  readonly ended: Promise<number>;
-  private end!: (code: number) => void;
+  readonly ended: Promise<number> = this.exit.promise;
   private readonly context: Context;
   private readonly json: boolean;
   private isReporting = false;
@@ -26,8 +26,7 @@ export class DevCluster {
   constructor(context: Context, json: boolean) {
     this.context = context;
     this.json = json;
-    this.ended = new Promise((resolve) => (this.end = resolve));
-    context.io.signal.addEventListener('abort', () => this.end(EXIT.ok), { once: true });
+    context.io.signal.addEventListener('abort', () => this.exit.resolve(EXIT.ok), { once: true });
   }
 
   /** Another program can take a port between its selection and its use. The cluster then starts over with other ports. */
@@ -71,7 +70,7 @@ export class DevCluster {
       if (reason === 'removed') this.report(`${id} was removed from the cluster`);
       if (reason !== 'failed') return;
       this.context.printError({ message: `${id} has failed: ${error?.message}` });
-      this.end(EXIT.finding);
+      this.exit.resolve(EXIT.finding);
     },
   };
 

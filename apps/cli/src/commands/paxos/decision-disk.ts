@@ -39,8 +39,6 @@ export function decisionOverview(context: Context, folder: string, { log, state 
   return head + facts(context, lines) + (forgotten + warnings === '' ? '' : `\n${forgotten}${warnings}`);
 }
 
-const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 export function decisionJson({ log, state }: DecisionDisk): object {
   const { decision, vote, ...said } = state;
   return {
@@ -48,7 +46,7 @@ export function decisionJson({ log, state }: DecisionDisk): object {
     version: 2,
     ...folderJson(log),
     ...said,
-    vote: vote && { ballot: vote.ballot, value: hexOf(vote.value) },
-    decision: decision && hexOf(decision),
+    vote: vote && { ballot: vote.ballot, value: vote.value.toHex() },
+    decision: decision?.toHex() ?? null,
   };
 }

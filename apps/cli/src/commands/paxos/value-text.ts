@@ -14,7 +14,7 @@ export function shownValue(value: Uint8Array, maxLength = 60): string {
     const text = UTF8.decode(value);
     return `“${showText(text, maxLength)}”${text.length > maxLength ? ` (${byteSize(value.length)})` : ''}`;
   } catch {
-    const digits = Buffer.from(value.subarray(0, 16)).toString('hex');
+    const digits = value.subarray(0, 16).toHex();
     return `0x${digits}${value.length > 16 ? `… (${byteSize(value.length)})` : ''}`;
   }
 }

@@ -34,7 +34,7 @@ function grouped(
   keyOf: (node: OperatorStatus) => string,
 ): ReadonlyMap<string, readonly string[]> {
   const groups = new Map<string, string[]>();
-  for (const node of nodes) groups.set(keyOf(node), [...(groups.get(keyOf(node)) ?? []), showText(node.id)]);
+  for (const node of nodes) groups.getOrInsert(keyOf(node), []).push(showText(node.id));
   return groups;
 }
 

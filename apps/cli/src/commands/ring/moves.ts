@@ -186,8 +186,7 @@ class Flows {
     this.#gains.set(to, (this.#gains.get(to) ?? 0) + share);
     this.#gains.set(from, (this.#gains.get(from) ?? 0) - share);
     const pair = JSON.stringify([from, to]);
-    let flow = this.#flows.get(pair);
-    if (flow === undefined) this.#flows.set(pair, (flow = { from, to, share: 0, keys: 0, bytes: 0 }));
+    const flow = this.#flows.getOrInsert(pair, { from, to, share: 0, keys: 0, bytes: 0 });
     flow.share += share;
     flow.keys += keys;
     flow.bytes += bytes;

@@ -162,12 +162,11 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, n) =>
 function zonesOf(nodes: Report['nodes']): Report['zones'] {
   const zones = new Map<string, { zone: string; share: number; expected: number; keys?: number; bytes?: number }>();
   for (const { zone, share, expected, keys, bytes } of nodes) {
-    const found = zones.get(zone) ?? { zone, share: 0, expected: 0 };
+    const found = zones.getOrInsert(zone, { zone, share: 0, expected: 0 });
     found.share += share;
     found.expected += expected;
     if (keys !== undefined) found.keys = (found.keys ?? 0) + keys;
     if (bytes !== undefined) found.bytes = (found.bytes ?? 0) + bytes;
-    zones.set(zone, found);
   }
   return [...zones.values()];
 }

@@ -64,7 +64,7 @@ export const inspectCommand: CommandSpec<InspectOptions> = {
 };
 
 function recordLine({ position, segment, offset, boot, bytes }: RecordEvent, hex: boolean): string {
-  const shown = Buffer.from(bytes.subarray(0, SHOWN_BYTES)).toString('hex');
+  const shown = bytes.subarray(0, SHOWN_BYTES).toHex();
   const more = bytes.length > SHOWN_BYTES ? '…' : '';
   const line = `  ${String(position).padStart(8)}  ${segment.name} ${String(offset).padStart(9)}  boot ${boot}  ${byteSize(bytes.length)}`;
   return hex ? `${line.padEnd(62)}  ${shown}${more}\n` : `${line}\n`;
@@ -72,7 +72,7 @@ function recordLine({ position, segment, offset, boot, bytes }: RecordEvent, hex
 
 function recordJson({ position, segment, offset, boot, bytes }: RecordEvent, hex: boolean): object {
   const place = { position, segment: segment.name, offset, boot, bytes: bytes.length };
-  return { kind: 'dsys-wal-record', ...place, ...(hex ? { hex: Buffer.from(bytes).toString('hex') } : {}) };
+  return { kind: 'dsys-wal-record', ...place, ...(hex ? { hex: bytes.toHex() } : {}) };
 }
 
 function overview(context: Context, scan: LogScan): string {

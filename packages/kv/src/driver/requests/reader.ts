@@ -55,8 +55,7 @@ export class Reader {
   }
 
   private open(deadline: shared.Deadline): Group {
-    let resolve!: Group['resolve'];
-    const responses = new Promise<Response[]>((own) => (resolve = own));
+    const { promise: responses, resolve } = Promise.withResolvers<Response[]>();
     this.group = { requests: [], deadline, responses, bytes: 0, resolve };
     void Promise.resolve().then(() => this.flush());
     return this.group;

@@ -78,8 +78,7 @@ export class WriteBatcher {
     const head = this.heads[type];
     const at = this.writer.claim(head.length);
     this.writer.buffer.set(head, at);
-    let resolve!: Batch['resolve'];
-    const results = new Promise<BatchResults>((own) => (resolve = own));
+    const { promise: results, resolve } = Promise.withResolvers<BatchResults>();
     this.batch = { type, timeoutMs, results, writes: 0, resolve, cancelFlush: this.clock.nextTurn(() => this.flush()) };
     return this.batch;
   }

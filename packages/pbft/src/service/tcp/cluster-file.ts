@@ -2,7 +2,6 @@
 import { outOfRange, resolveOptions, wrongType } from '@dsys/codec';
 import { checkAddress } from '@dsys/core/service-tcp/internal';
 import { checkNodeId } from '@dsys/transport';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { type Cluster, checkCluster, type PbftCluster, type PbftReplica } from '../../cluster.ts';
 import { PublicKey } from '../../keys/index.ts';
 import { implicitCheckpointSlots } from '../checkpoint-interval.ts';
@@ -52,7 +51,7 @@ export function checkClusterFile(file: ClusterFile): CheckedClusterFile {
     }
   }
 
-  const clusterId = `${cluster.name}/${bytesToHex(cluster.mark.subarray(0, 8))}`;
+  const clusterId = `${cluster.name}/${cluster.mark.subarray(0, 8).toHex()}`;
   return { cluster, addresses, clients: clientsOf(clients, cluster), clusterId };
 }
 

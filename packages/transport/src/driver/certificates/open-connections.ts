@@ -122,7 +122,7 @@ export class OpenConnections {
       const verdict = verdicts.get(chain);
       if (verdict === 'ca-dropped' && close === 'in-turn') {
         const member = firstCertificateOf(chain);
-        socketsByMember.set(member, [...(socketsByMember.get(member) ?? []), socket]);
+        socketsByMember.getOrInsert(member, []).push(socket);
       } else if (verdict !== 'accepted') {
         this.#connections.delete(socket);
         const closeNow = close === 'in-turn' ? destroy : close;
