@@ -89,8 +89,9 @@ export function nondeterministicNames(source: ts.SourceFile): Use[] {
 
     if (ts.isImportSpecifier(node)) {
       const { text: name } = node.propertyName ?? node.name;
-      if (Object.hasOwn(NODE_ACCESS, name))
+      if (Object.hasOwn(NODE_ACCESS, name)) {
         found.push({ name, why: NODE_ACCESS[name]!, position: node.getStart(source) });
+      }
     }
 
     const member = memberAccess(node);

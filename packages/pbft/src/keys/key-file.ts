@@ -6,7 +6,6 @@
  *     PRIVATE KEY   SEQUENCE { version, algorithm, OCTET STRING { OCTET STRING seed }, optional fields }
  */
 import { BrandedError, decodeBase64, isUint8Array, wrongType } from '@dsys/codec';
-import { hexToBytes } from '@noble/hashes/utils.js';
 
 /** Size of a public or private key, in bytes. */
 const KEY_BYTES = 32;
@@ -48,7 +47,7 @@ export function parseKey(key: Uint8Array | string, kind: Kind): Uint8Array {
   }
 
   const text = (isBytes ? new TextDecoder().decode(key) : key).trim();
-  if (/^[\da-f]{64}$/i.test(text)) return hexToBytes(text);
+  if (/^[\da-f]{64}$/i.test(text)) return Uint8Array.fromHex(text);
 
   const labels = Array.from(text.matchAll(/-----BEGIN ([A-Z\d ]{1,40})-----/g), ([, label]) => label!);
   if (labels.length === 0 && isBytes) {

@@ -8,10 +8,7 @@
 export const SIGNATURE_BYTES = 64;
 
 /** The order L of the base point, and the field prime 2^255 − 19, both big-endian. */
-const ORDER = [
-  0x10, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x14, 0xde, 0xf9, 0xde, 0xa2, 0xf7, 0x9c, 0xd6, 0x58, 0x12, 0x63,
-  0x1a, 0x5c, 0xf5, 0xd3, 0xed,
-];
+const ORDER = /* @__PURE__ */ Uint8Array.fromHex('1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed');
 const PRIME = /* @__PURE__ */ ORDER.map((_, i) => (i === 0 ? 0x7f : i === 31 ? 0xed : 0xff));
 const TWO = /* @__PURE__ */ ORDER.map((_, i) => (i === 31 ? 2 : 0));
 
@@ -25,7 +22,7 @@ export function isWellFormed(signature: Uint8Array): boolean {
 }
 
 /** Compares the little-endian number whose highest byte is `bytes[top] & mask` with `bound`. */
-function isBelow(bytes: Uint8Array, top: number, mask: number, bound: readonly number[]): boolean {
+function isBelow(bytes: Uint8Array, top: number, mask: number, bound: Uint8Array): boolean {
   for (let i = 0; i < bound.length; i++) {
     const byte = i === 0 ? bytes[top]! & mask : bytes[top - i]!;
     if (byte !== bound[i]) return byte < bound[i]!;
