@@ -1,7 +1,7 @@
 /** The same seeds in other engines: another Node where there is one, and Debian's Chromium. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, POLYFILLS, testWith } from '@dsys/machine-kit';
+import { bundleForBrowser, CHROMIUM, OTHER_NODES, openBrowser, testWith } from '@dsys/machine-kit';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { OWN_ERRORS } from './run-endings.ts';
 
@@ -23,7 +23,7 @@ describe('traces agree', () => {
   // If another Node.js is required but missing, the test fails instead of being skipped.
   test.skipIf(OTHER_NODES.length === 0 && !isDemanded)('in another Node', () => {
     expect(OTHER_NODES).not.toEqual([]);
-    for (const { name, path } of OTHER_NODES) expect(run(path), name).toEqual(frozen);
+    for (const { name, path, prelude } of OTHER_NODES) expect(run(path, prelude), name).toEqual(frozen);
   });
 
   testWith([CHROMIUM], 'in Chromium', async () => {
@@ -37,8 +37,8 @@ describe('traces agree', () => {
     }
   });
 
-  function run(node: string): unknown {
-    const program = `${POLYFILLS}${bundle};all().then((found) => console.log(JSON.stringify(found)))`;
+  function run(node: string, prelude = ''): unknown {
+    const program = `${prelude}${bundle};all().then((found) => console.log(JSON.stringify(found)))`;
     return JSON.parse(execFileSync(node, ['-'], { input: program, encoding: 'utf8' }));
   }
 });

@@ -7,7 +7,6 @@ export { type DiskFault, FaultyDisk } from './disk.ts';
 export { APISERVER, type ApiServer, startApiServer } from './kubernetes.ts';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.ts';
 export { HERE, type Node, OTHER_NODES } from './nodes.ts';
-export { POLYFILLS } from './polyfills.ts';
 export * from './programs.ts';
 export { Rack } from './rack.ts';
 export { newFolder, newScratch } from './scratch.ts';
