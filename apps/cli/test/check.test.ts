@@ -47,6 +47,30 @@ describe('dsys check', () => {
 `);
   });
 
+  test('names the lines of a counterexample in a longer history, and a value that nobody wrote', async () => {
+    const read = lines(event(3, 'invoke', 'get', undefined, 'x'), event(3, 'ok', 'get', 99, 'x'));
+    const { out } = await dsys(['check', '-'], { stdin: `${honest}\n${read}` });
+    expect(out).toContain('process 3  get → 99 (line 7)  ├');
+    expect(out).toContain('No operation wrote 99 to x, but “get → 99” of process 3 (line 7) returned it.');
+  });
+
+  test('refuses a history that is not UTF-8, in which different values would look equal', async () => {
+    const text = lines(
+      event(1, 'invoke', 'put', 'é'),
+      event(1, 'ok', 'put'),
+      event(1, 'invoke', 'get'),
+      event(1, 'ok', 'get', 'è'),
+    );
+    const { code, err } = await dsys(['check', file('latin1.ndjson', Buffer.from(text, 'latin1'))]);
+    expect(code).toBe(3);
+    expect(err).toMatch(/latin1\.ndjson:1: .* is not in UTF-8/);
+  });
+
+  test('counts an operation that timed out', async () => {
+    const { out } = await dsys(['check', '-'], { stdin: lines(event(1, 'invoke', 'put', 1), event(1, 'info', 'put')) });
+    expect(out).toBe('stdin: linearizable, 1 operation on 1 key\n');
+  });
+
   test('prints the verdict first, then minimizes the counterexample within the step limit', async () => {
     const explaining = vi.spyOn(LinearizabilitySearch.prototype, 'explain');
     const written: unknown[] = [];
@@ -83,7 +107,7 @@ describe('dsys check', () => {
     expect(html).not.toMatch(/https?:|<link|src=/);
     expect(html.match(/<svg/g)).toHaveLength(2);
     expect(html).toContain('takes effect as number 2');
-    expect(html).toContain('After “put 1”, the state of x is 1. The result of “get → null” of process 2 contradicts');
+    expect(html).toContain('After “put 1” (line 1), the state of x is 1. The result of “get → null” of process 2 (line 4) contradicts');
   });
 
   testWith([POSIX], '--html escapes markup in a file name', async () => {
@@ -155,7 +179,7 @@ describe('dsys check', () => {
     [
       'what the model does not have',
       lines(event(1, 'invoke', 'push', 1), event(1, 'ok', 'push')),
-      /stdin: model "kv" .* Check --model/s,
+      /stdin: line 1: model "kv" .* Check --model/s,
     ],
   ])('rejects %s with its location', async (_what, text, message) => {
     const { code, err } = await dsys(['check', '-'], { stdin: text });
@@ -220,7 +244,7 @@ describe('a long counterexample', () => {
     const { out } = await check(twoHolders, '--html', '-');
     expect(out.length).toBeLessThan(20_000);
     expect(out).toMatch(
-      /After 391 other operations, .{0,200} is held by 2\. The result of “acquire” of process 3 contradicts/,
+      /After 391 other operations, .{0,300} is held by 2\. The result of “acquire” of process 3 \(line 804\) contradicts/,
     );
   });
 

@@ -1,5 +1,5 @@
-/** Short labels for operations and values. */
-import type { Operation } from '@dsys/check';
+/** Short labels for operations, values and states. */
+import type { Model, Operation } from '@dsys/check';
 
 const LONGEST = 28;
 
@@ -40,4 +40,21 @@ const hasOutput = (f: string, input: unknown): boolean =>
 /** `a`, `a and b`, `a, b and c`. */
 export function listed(items: readonly string[]): string {
   return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
+
+/** Formats a model's state. */
+export function stateText(model: Model<unknown>, state: unknown): string {
+  if (model.name === 'lock') return state === null ? 'free' : `held by ${String(state)}`;
+  if (model.name === 'queue' && Array.isArray(state) && state.length === 0) return 'empty';
+  return valueText(state);
+}
+
+/** The state of the object after each operation. */
+export function statesOf(model: Model<unknown>, order: readonly Operation[]): string[] {
+  let state = model.init;
+  return order.map((operation) => {
+    const next = model.step(state, operation);
+    if (typeof next !== 'symbol') state = next;
+    return stateText(model, state);
+  });
 }

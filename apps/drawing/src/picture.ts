@@ -1,6 +1,6 @@
-/** Converts operations and a verdict into a timeline and a summary. */
+/** Converts operations and a verdict into a timeline. */
 import type { Model, Operation, Verdict } from '@dsys/check';
-import { callText, listed, valueText } from './labels.ts';
+import { callText, statesOf, stateText } from './labels.ts';
 import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.ts';
 
 /** An operation with its place in the picture. */
@@ -54,50 +54,6 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
   };
 }
 
-/** Maximum number of operations that a sentence names in one list. */
-const MAX_NAMED = 10;
-
-/** Returns the list item that counts the remaining operations, if there are any. */
-function unnamed({ length }: readonly Operation[]): string[] {
-  const count = length - MAX_NAMED;
-  return count > 0 ? [`${count.toLocaleString('en-US')} other operation${count === 1 ? '' : 's'}`] : [];
-}
-
-/** Explains a verdict. `nameOf` names a process. */
-export function verdictSentence(
-  verdict: Verdict,
-  model: Model<unknown>,
-  nameOf: (process: string | number) => string = (process) => `process ${process}`,
-): string {
-  switch (verdict.verdict) {
-    case 'ok': {
-      const count = [...verdict.order.values()].reduce((sum, order) => sum + order.length, 0);
-      if (count === 0) return 'The history has no operations.';
-      return 'One order of the operations explains all results, and each takes effect between its call and its response.';
-    }
-    case 'unknown':
-      return 'The search reached its step limit before it had tried every order.';
-    case 'illegal': {
-      const { prefix, refused, key, operations } = verdict.witness;
-      const quoted = (each: Operation): string => `“${callText({ ...each, key: '' })}”`;
-      const describe = (each: Operation): string => `${quoted(each)} of ${nameOf(each.process)}`;
-      const held = statesOf(model, prefix).at(-1) ?? stateText(model, model.init);
-      const object = key === '' ? 'the state' : `the state of ${key}`;
-      const before =
-        prefix.length === 0
-          ? `Initially, ${object} is ${held}`
-          : `After ${listed([...unnamed(prefix), ...prefix.slice(-MAX_NAMED).map(quoted)])}, ${object} is ${held}`;
-      if (refused.length === 0) {
-        return `No order of these ${operations.length} operations explains all their results.`;
-      }
-      const blamed = listed([...refused.slice(0, MAX_NAMED).map(describe), ...unnamed(refused)]);
-      const results =
-        refused.length === 1 ? `The result of ${blamed} contradicts` : `The results of ${blamed} contradict`;
-      return `${before}. ${results} that state. No other order that the operations’ times allow explains all results.`;
-    }
-  }
-}
-
 function ordersOf(verdict: Verdict | null): readonly (readonly [string, readonly Operation[]])[] {
   if (verdict?.verdict === 'ok') return [...verdict.order].sort(([a], [b]) => (a < b ? -1 : 1));
   if (verdict?.verdict === 'illegal') return [[verdict.witness.key, verdict.witness.prefix]];
@@ -137,23 +93,6 @@ function roleOf({ id, end }: Operation, verdict: Verdict | null, point: Point | 
     return ['plain', point === null ? 'need not have happened' : 'no answer'];
   }
   return ['plain', Number.isFinite(end) ? null : 'no answer'];
-}
-
-/** Formats a model's state. */
-function stateText(model: Model<unknown>, state: unknown): string {
-  if (model.name === 'lock') return state === null ? 'free' : `held by ${String(state)}`;
-  if (model.name === 'queue' && Array.isArray(state) && state.length === 0) return 'empty';
-  return valueText(state);
-}
-
-/** The state of the object after each operation. */
-function statesOf(model: Model<unknown>, order: readonly Operation[]): string[] {
-  let state = model.init;
-  return order.map((operation) => {
-    const next = model.step(state, operation);
-    if (typeof next !== 'symbol') state = next;
-    return stateText(model, state);
-  });
 }
 
 /**

@@ -57,17 +57,17 @@ describe('a counterexample', () => {
 
   test('is summarized with the state and the result that contradicts it', () => {
     const { verdict } = pictured(stale, register);
-    expect(verdictSentence(verdict, register, (process) => `client ${process}`)).toBe(
+    expect(
+      verdictSentence(verdict, { history: stale, model: register, nameOf: (process) => `client ${process}` }),
+    ).toBe(
       'After “write 1” and “read → 1”, the state is 1. The result of “read → null” of client 2 contradicts that state. No other order that the operations’ times allow explains all results.',
     );
   });
 
   test('names the holder of a lock', () => {
-    const { verdict } = pictured(
-      [1, 2].flatMap((who) => [event(who, 'invoke', 'acquire'), event(who, 'ok', 'acquire', true)]),
-      lock,
-    );
-    expect(verdictSentence(verdict, lock)).toContain('After “acquire”, the state is held by');
+    const history = [1, 2].flatMap((who) => [event(who, 'invoke', 'acquire'), event(who, 'ok', 'acquire', true)]);
+    const { verdict } = pictured(history, lock);
+    expect(verdictSentence(verdict, { history, model: lock })).toContain('After “acquire”, the state is held by');
   });
 });
 

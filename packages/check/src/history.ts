@@ -149,9 +149,7 @@ export function pairEvents(
 
     const { call, start } = pending;
     if (call.f !== event.f || keyText(call) !== keyText(event)) {
-      throw refuse(
-        `"${event.f}" on "${keyText(event)}" does not match the invocation "${call.f}" on "${keyText(call)}" at event ${start}`,
-      );
+      throw refuse(mismatchText(call, start, event));
     }
 
     open.delete(event.process);
@@ -196,8 +194,8 @@ export function parseEvent(line: string, number: number): HistoryEvent {
   let event: unknown;
   try {
     event = JSON.parse(line);
-  } catch {
-    throw refuse(`not JSON: ${String(line).slice(0, 60)}`);
+  } catch (error) {
+    throw refuse(`not JSON: ${syntaxErrorText(String(line), error as SyntaxError)}`);
   }
 
   checkShape(event, refuse);
@@ -206,6 +204,21 @@ export function parseEvent(line: string, number: number): HistoryEvent {
     if (isRounded(event[field])) throw refuse(`"${field}" has a number beyond 2^53: write it as a string`);
   }
   return event;
+}
+
+/** Number of characters that a message quotes on each side of a syntax error. */
+const QUOTED_CHARACTERS = 20;
+
+/** Returns the parser's reason. If that has an offset, adds the text there, and counts lines from the event's start. */
+function syntaxErrorText(json: string, { message }: SyntaxError): string {
+  const match = /(?: in JSON)? at position (\d+)(?: \(line \d+ column \d+\))?$/.exec(message);
+  if (match === null) return message;
+
+  const offset = Number(match[1]);
+  const lines = json.slice(0, offset).split('\n');
+  const place = `${lines.length > 1 ? `line ${lines.length}, ` : ''}column ${lines.at(-1)!.length + 1}`;
+  const near = json.slice(Math.max(0, offset - QUOTED_CHARACTERS), offset + QUOTED_CHARACTERS);
+  return `${message.slice(0, match.index)} at ${place} of the event, near: ${near.trim()}`;
 }
 
 /** Models and renderers traverse values recursively, so deeper nesting could overflow the call stack. */
@@ -254,6 +267,19 @@ const begin = (
 });
 
 const keyText = ({ key }: HistoryEvent): string => (key === undefined || key === null ? '' : String(key));
+
+/** Describes a completion whose `f` or `key` differs from that of its invocation. */
+function mismatchText(call: HistoryEvent, start: number, completion: HistoryEvent): string {
+  const field = call.f === completion.f ? 'key' : 'f';
+  const shown = (event: HistoryEvent): string => {
+    if (field === 'f') return `"${event.f}"`;
+    return keyText(event) === '' ? `"${event.f}" without a key` : `"${event.f}" on "${keyText(event)}"`;
+  };
+  return (
+    `process ${call.process} completes ${shown(completion)}, but invoked ${shown(call)} at event ${start}; ` +
+    `give both events the same "${field}"`
+  );
+}
 
 function isRounded(value: unknown): boolean {
   if (typeof value === 'number') return Number.isInteger(value) && !Number.isSafeInteger(value);

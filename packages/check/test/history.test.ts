@@ -76,7 +76,12 @@ describe('malformed histories', () => {
     [
       'an answer to something else',
       [event(1, 'invoke', 'read'), event(1, 'ok', 'write')],
-      /event 1: "write" on "" does not match the invocation "read" on "" at event 0/,
+      /event 1: process 1 completes "write", but invoked "read" at event 0; give both events the same "f"/,
+    ],
+    [
+      'an answer without the key of its call',
+      [{ ...event(1, 'invoke', 'read'), key: 'x' }, event(1, 'ok', 'read')],
+      /completes "read" without a key, but invoked "read" on "x" at event 0; give both events the same "key"/,
     ],
     [
       'time that goes back',
@@ -177,4 +182,16 @@ test('extreme nesting is refused before parsing, unless the brackets are in a st
   expect(parseHistory(JSON.stringify({ process: 1, type: 'invoke', f: 'write', value: `"${brackets}` }))).toHaveLength(
     1,
   );
+});
+
+test.each([
+  [
+    'a missing comma',
+    '1 "time":2}',
+    /^line 1: not JSON: Expected ',' .* at column 146 of the event, near: x+","value":1 "time":2}$/,
+  ],
+  ['a bare word', 'nil}', /^line 1: not JSON: Unexpected token 'i', .*"value":nil/],
+])('%s at the end of a long line is reported with the reason and the text there', (_, end, message) => {
+  const line = `{"process":1,"type":"invoke","f":"write","key":"${'x'.repeat(85)}","value":${end}`;
+  expect(() => parseHistory(line)).toThrow(message);
 });

@@ -18,6 +18,8 @@ export interface HistoryReaderOptions {
   readonly parseEdn: ParseEdn;
   /** Whether values are the pairs of `jepsen.independent`, or undefined to detect it. */
   readonly independent?: boolean | undefined;
+  /** The end of an error message: how the user declares that a history has no such pairs. */
+  readonly remedyWithoutPairs: string;
   /** Receives each event's JSON, and returns the text to parse. */
   readonly prepare?: (json: string) => string;
 }
@@ -59,7 +61,7 @@ export class HistoryReader {
     const isDocument = this.isDocument === true;
     const clients = withoutNemesis(this.events);
     const hasPairs = this.options.independent ?? isIndependent(clients, isDocument);
-    const history = hasPairs ? withIndependentKeys(clients) : clients;
+    const history = hasPairs ? withIndependentKeys(clients, this.options.remedyWithoutPairs) : clients;
     return {
       ...(isDocument ? possibleOrders(history) : { listed: history }),
       isIndependent: hasPairs,

@@ -37,8 +37,12 @@ export function isIndependent(history: readonly HistoryEvent[], isJepsen: boolea
   return invocations.some((event) => isRead(event) || isKeyedCas(event));
 }
 
-/** Moves the keys from `value: [key, value]` to `key`. A completion without a pair has the key of its invocation. */
-export function withIndependentKeys(history: readonly FileEvent[]): FileEvent[] {
+/**
+ * Moves the keys from `value: [key, value]` to `key`. A completion without a pair has the key of its invocation.
+ *
+ * @param remedy - What to do if the history was mistaken for one with such pairs.
+ */
+export function withIndependentKeys(history: readonly FileEvent[], remedy: string): FileEvent[] {
   const invokedKeys = new Map<string | number, string | number>();
   return history.map((event) => {
     const { process, type, value, line } = event;
@@ -48,7 +52,7 @@ export function withIndependentKeys(history: readonly FileEvent[]): FileEvent[] 
       throw new HistoryError(
         'line',
         line,
-        '"value" must be a [key value] pair of jepsen.independent; if the history has no such pairs, use --no-independent',
+        `"value" must be a [key value] pair of jepsen.independent; if the history has no such pairs, ${remedy}`,
       );
     }
 

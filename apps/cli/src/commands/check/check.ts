@@ -11,7 +11,7 @@ import {
   register,
   set,
 } from '@dsys/check';
-import { type FileEvent, htmlPage, type Section } from '@dsys/drawing';
+import { type FileEvent, htmlPage, placeOfEvent, type Section } from '@dsys/drawing';
 import { type Command, Option } from 'commander';
 import { type CommandSpec, integerOption, makeCommand, type Outcome } from '../../shared/command.ts';
 import type { Context } from '../../shared/context.ts';
@@ -186,7 +186,7 @@ async function checkFile(context: Context, source: Source, options: Options): Pr
     }
     if (error instanceof ModelError) {
       throw inputError(
-        `${name}: ${oneLine(error.message)}`,
+        `${name}: ${placeOfEvent(history, error.operation.start)}: ${oneLine(error.message)}`,
         `Check --model. The available models are ${MODEL_NAMES.join(', ')}.`,
       );
     }

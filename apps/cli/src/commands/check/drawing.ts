@@ -17,7 +17,7 @@ export function sectionOf(
 ): Section {
   const all = operationsOf(history);
   const shown = operationsToDraw(all, verdict);
-  const sentence = verdictSentence(verdict, model);
+  const sentence = verdictSentence(verdict, { history, model });
   const title = { ok: 'linearizable', illegal: 'not linearizable', unknown: 'undecided' }[verdict.verdict];
   const picture = shown.length === 0 ? null : draw(shown, verdict, model);
 
@@ -28,7 +28,7 @@ export function sectionOf(
     picture,
     alt: `Operations of ${name} on a time line`,
     hint: 'Point at an operation, or use Tab and the arrow keys, to read what it was.',
-    text: verdict.verdict === 'illegal' ? witnessText(verdict.witness) : null,
+    text: verdict.verdict === 'illegal' ? witnessText(verdict.witness, { history, model }) : null,
   };
 }
 

@@ -7,7 +7,7 @@ import { startProgress } from '../../shared/progress.ts';
 import { count, plural } from '../../shared/table.ts';
 import { sectionOf } from './drawing.ts';
 import type { Report } from './report.ts';
-import { unexplainedText, verdictJson, witnessText } from './witness.ts';
+import { countOperations, unexplainedText, verdictJson, witnessText } from './witness.ts';
 
 /** Number of steps between two checks of Ctrl-C and the heap. */
 const SLICE = 50_000;
@@ -23,7 +23,7 @@ export async function reportLinearizability(
   const decided = await decide(context, name, search, steps);
   return {
     verdict: decided.verdict,
-    headline: verdictText(context, name, decided),
+    headline: verdictText(context, name, history, decided),
     explain() {
       const verdict = decided.verdict === 'illegal' ? { ...decided, witness: search.explain(explainSteps) } : decided;
       const describe = explainSteps === 0 ? unexplainedText : witnessText;
@@ -31,7 +31,7 @@ export async function reportLinearizability(
         suggestInitial(context, history, verdict.witness);
       }
       return {
-        text: verdict.verdict === 'illegal' ? describe(verdict.witness) : '',
+        text: verdict.verdict === 'illegal' ? describe(verdict.witness, { history, model }) : '',
         json: verdictJson(verdict),
         sections: () => [sectionOf(name, history, verdict, model)],
       };
@@ -74,11 +74,12 @@ function suggestInitial(context: Context, history: readonly HistoryEvent[], { re
   context.note(`keys are assumed to start as null; if they start as ${value}, add --initial ${value}`);
 }
 
-function verdictText(context: Context, name: string, verdict: Verdict): string {
+function verdictText(context: Context, name: string, history: readonly HistoryEvent[], verdict: Verdict): string {
   const title = showText(name, 200);
   switch (verdict.verdict) {
     case 'ok': {
-      const operations = [...verdict.order.values()].reduce((sum, each) => sum + each.length, 0);
+      // The order lacks the operations without a response that need not have taken effect.
+      const operations = countOperations(history);
       return `${title}: ${context.bold('linearizable')}, ${plural(operations, 'operation')} on ${plural(verdict.order.size, 'key')}\n`;
     }
     case 'illegal':

@@ -29,6 +29,7 @@ export async function readHistory(
   const reader = new HistoryReader({
     parseEdn: parseEDNString,
     independent: hasTransactions ? false : independent,
+    remedyWithoutPairs: 'use --no-independent',
     prepare(json) {
       budget.addLine(json);
       return hasTransactions ? withDefaults(json) : json;
@@ -54,7 +55,7 @@ async function forEachLine(
   source: Source,
   visit: (text: string, line: number) => void,
 ): Promise<void> {
-  const reader = new LineReader(source.name, MAX_LINE_BYTES, { keepsBlank: true, content: 'text' });
+  const reader = new LineReader(source.name, MAX_LINE_BYTES, { keepsBlank: true, content: 'utf-8' });
   const decoder = new TextDecoder();
   const progress = startProgress(context.io, { name: source.name, unit: 'lines', totalBytes: undefined });
   let bytes = 0;
