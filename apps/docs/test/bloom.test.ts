@@ -1,10 +1,20 @@
 import * as bloom from '@dsys/bloom';
-import { BloomFilter, classicRate } from '@dsys/bloom';
+import { BloomFilter, classicRate, planBloomFilter } from '@dsys/bloom';
 import { describe, expect, test } from 'vitest';
 import { codeFor } from '../demos/bloom/code.ts';
 import { bloomDemo as demo } from '../demos/bloom/demo.ts';
 import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from '../demos/bloom/filter.ts';
-import { type Action, DEFAULTS, MAX_WORDS, type Shape, start, step } from '../demos/bloom/state.ts';
+import { maxItems } from '../demos/bloom/max-items.ts';
+import {
+  type Action,
+  DEFAULTS,
+  LAYOUT_CHOICES,
+  MAX_WORDS,
+  RATES,
+  type Shape,
+  start,
+  step,
+} from '../demos/bloom/state.ts';
 import { FILLS, ITEMS, type Measured, planOf, predictedRate, trials } from '../demos/bloom/trials.ts';
 import { emptyHistory, type History, record } from '../demos/kit/history.ts';
 import { decodeRun, encodeRun } from '../demos/kit/run.ts';
@@ -137,3 +147,17 @@ test('the code does what the page shows', () => {
   const filter = filterOf(state.shape, state.words);
   expect(printed).toEqual([[true], [filter.estimateCount()], [filter.estimateFalsePositiveRate()]]);
 });
+
+test.each(RATES)(
+  'at the rate %d, the stated maximum of items is the largest that can be planned',
+  (falsePositiveRate) => {
+    for (const layout of LAYOUT_CHOICES) {
+      const wish = (expected: number) => ({ expected, falsePositiveRate, layout });
+      const maximum = maxItems({ falsePositiveRate, layout });
+      expect(() => demo.readAction({ type: 'wish', wish: wish(2e9) })).toThrow(`to ${maximum.toLocaleString('en')}.`);
+      expect(demo.readAction({ type: 'wish', wish: wish(maximum) })).toMatchObject({ wish: { expected: maximum } });
+      expect(planBloomFilter(wish(maximum)).bitCount).toBeGreaterThan(0.99 * 2 ** 32);
+      expect(() => planBloomFilter(wish(maximum + 1))).toThrow(RangeError);
+    }
+  },
+);

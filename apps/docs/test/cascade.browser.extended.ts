@@ -23,7 +23,9 @@ describeWith([CHROMIUM], 'cascading failure, in a browser', () => {
     await page.keyboard.press('ArrowRight');
     await page.getByRole('button', { name: 'Crash C' }).press('Enter');
     await page.clock.runFor(60_000);
-    expect(await page.getByRole('img', { name: '5 nodes with 200 points each: all within capacity' }).count()).toBe(1);
+    expect(
+      await page.getByRole('img', { name: '5 nodes with 200 virtual nodes each: all within capacity' }).count(),
+    ).toBe(1);
     expect(await overflow(page)).toBeLessThanOrEqual(0);
     await close();
   });

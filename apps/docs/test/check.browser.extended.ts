@@ -1,10 +1,28 @@
 /** *Check a history*, by mouse and by keyboard, in the built site. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
+import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { axe } from './axe.ts';
 import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
 
 const PATH = 'demos/check/index.html';
+
+type Call = readonly [process: unknown, f: string, value: unknown];
+
+/** A history in which each call ends before the next begins. */
+const ndjsonOf = (...calls: Call[]): string =>
+  calls
+    .flatMap(([process, f, value]) =>
+      ['invoke', 'ok'].map((type) =>
+        JSON.stringify({ process, type, f, value: type === 'invoke' && f === 'read' ? null : value }),
+      ),
+    )
+    .join('\n');
+
+async function reload(page: Page): Promise<void> {
+  await page.reload();
+  await page.locator('.check-verdict').waitFor();
+}
 
 describeWith([CHROMIUM], 'check a history, in a browser', () => {
   let site: Site;
@@ -56,13 +74,8 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
     await visit(page, site.url + PATH);
     const load = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter');
-    async function check(...operations: (readonly [process: unknown, f: string, value: unknown])[]): Promise<string> {
-      const lines = operations.flatMap(([process, f, value]) =>
-        ['invoke', 'ok'].map((type) =>
-          JSON.stringify({ process, type, f, value: type === 'invoke' && f === 'read' ? null : value }),
-        ),
-      );
-      await page.fill('textarea', lines.join('\n'));
+    async function check(...calls: Call[]): Promise<string> {
+      await page.fill('textarea', ndjsonOf(...calls));
       await load('Check it');
       expect(await page.locator('.check-verdict').count()).toBe(1);
       expect(await overflow(page)).toBeLessThanOrEqual(0);
@@ -82,6 +95,66 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     await load('stale read');
     expect(await textOf(page, '.check-verdict')).toContain('Not linearizable');
     expect(await textOf(page, '.kit-now')).not.toContain('Your history');
+    expect(await textOf(page, '.check-unchecked')).toContain('not about this text');
+    await close();
+  });
+
+  test.each([
+    ['cannot', 0],
+    ['can', 2],
+  ])('a history that the board %s hold keeps its verdict with another model and after a reload', async (_, writer) => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url + PATH);
+    const text = ndjsonOf([writer, 'write', 1], [writer, 'write', 2], [1, 'read', 1]);
+    await page.fill('textarea', text);
+    await page.getByRole('button', { name: 'Check it' }).press('Enter');
+    await page.getByRole('radio', { name: 'register', exact: true }).focus();
+
+    for (const [model, verdict] of [
+      ['CAS register', /Not linearizable.*“read → 1”/s],
+      ['key-value', /Not linearizable.*“read → 1”/s],
+      ['queue', /Not checked.*line 1: the model “queue” has no operation “write”/s],
+    ] as const) {
+      const radio = page.getByRole('radio', { name: model });
+      await page.keyboard.press('ArrowRight');
+      expect(await textOf(page, '.check-verdict')).toMatch(verdict);
+
+      await reload(page);
+      expect(await textOf(page, '.check-verdict')).toMatch(verdict);
+      expect(await radio.isChecked()).toBe(true);
+      expect(await page.inputValue('textarea')).toBe(text);
+      expect(await textOf(page, '.check-unchecked')).toBe('');
+      await radio.focus();
+    }
+
+    await page.getByRole('button', { name: 'Back to the board' }).press('Enter');
+    expect(await textOf(page, '.check-unchecked')).toContain('not about this text');
+    await reload(page);
+    expect(await page.inputValue('textarea')).toBe('');
+    await close();
+  });
+
+  test('a file gets a verdict with lines, or a refusal, and no example replaces either after a reload', async () => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url + PATH);
+    async function expectVerdict(buffer: Buffer, verdict: string, afterReload = verdict): Promise<void> {
+      await page.setInputFiles('input[type=file]', { name: 'run.ndjson', mimeType: 'text/plain', buffer });
+      await page.locator('.check-verdict', { hasText: verdict }).waitFor();
+      await reload(page);
+      expect(await textOf(page, '.check-verdict')).toContain(afterReload);
+    }
+
+    const correct = Array.from({ length: 10_000 }, (_, i): Call => [i % 5, i % 2 ? 'read' : 'write', (i >> 1) % 5]);
+    const long = ndjsonOf(...correct, [4, 'read', 0]);
+    await expectVerdict(Buffer.from(`\uFEFF${long}`, 'utf16le'), '“read → 0” of process 4 (line 20002)');
+
+    const accents = ndjsonOf([0, 'write', 'José'], [0, 'read', 'Josè']);
+    await expectVerdict(Buffer.from(accents, 'latin1'), 'run.ndjson is not UTF-8 text');
+    await expectVerdict(
+      Buffer.from(accents + ' '.repeat(12e6)),
+      'No operation wrote Josè',
+      'too large for the browser',
+    );
     await close();
   });
 });

@@ -199,6 +199,66 @@ describe('histories in and out', () => {
     expect(imported(JSON.stringify(events))).toMatchObject({ reason: expect.stringMatching(/^line 1, event 3: /) });
   });
 
+  test.each([
+    [
+      'a long line that is not JSON',
+      `{"process":1,"type":"invoke","f":"write","value":"${'x'.repeat(70)}" "time":1}`,
+      /^line 3: not JSON: Expected .* column 123 .*x" "time":1}$/,
+    ],
+    ['a malformed cas', ndjson(done(1, 'cas', 5)), /^line 3: the value of "cas" must be \[from, to\]$/],
+    [
+      'another completion',
+      ndjson([done(1, 'write', 2)[0]!, done(1, 'read', 2)[1]!]),
+      /^line 4: process 1 completes "read", but invoked "write" at line 3; give/,
+    ],
+    [
+      'a stray pair',
+      ndjson([{ process: 1, type: 'invoke', f: 'read', value: [1, null] }]),
+      /^line 1: .* remove "value" from the invocations of its reads$/,
+    ],
+    [
+      'an unknown operation',
+      ndjson(done(1, 'push', 1)),
+      /^line 3: no model of this page has “push” .* queue \(enqueue, dequeue\)/,
+    ],
+  ])('%s is refused with its line and a remedy on the page', (_, text, reason) => {
+    expect(imported(`${ndjson(writes(1))}\n${text}`)).toEqual({
+      type: 'refused',
+      reason: expect.stringMatching(reason),
+    });
+  });
+
+  test('a chosen model checks the history, or is refused with the model that can', () => {
+    const text = ndjson(writes(2), done(2, 'read', 1));
+    const withModel = (id: string) => importHistory(text, kindOf(id), { isChosen: true });
+    expect(withModel('cas-register')).toMatchObject({ type: 'editable', kind: { id: 'cas-register' } });
+    expect(withModel('kv')).toMatchObject({ kind: { id: 'kv' }, verdicts: { linear: { verdict: 'illegal' } } });
+    expect(withModel('queue')).toEqual({
+      type: 'refused',
+      reason: 'line 1: the model “queue” has no operation “write”. Choose the model “register”.',
+    });
+  });
+
+  test('session guarantees are not judged on a value that nobody had written', () => {
+    const failed = ['invoke', 'fail'].map((type) => ({ process: 0, type, f: 'write', value: 9 }));
+    for (const events of [
+      [done(0, 'read', 9)],
+      [failed, done(0, 'read', 9)],
+      [done(0, 'read', 9), done(0, 'write', 9)],
+    ]) {
+      const [, , ownWrites, monotonic] = lines(judged(ndjson(done(0, 'write', 1), ...events)).verdicts);
+      expect([ownWrites!.holds, monotonic!.holds]).toEqual([null, null]);
+      expect(ownWrites!.sentence).toContain('no operation had written');
+    }
+  });
+
+  test('a read of null after a write of 0 breaks read-your-writes, and both have their lines', () => {
+    expect(lines(judged(ndjson(done(0, 'write', 0), done(0, 'read', null))).verdicts)[2]).toMatchObject({
+      holds: false,
+      sentence: expect.stringContaining('“read → null” (line 4) came after its “write 0” (line 1)'),
+    });
+  });
+
   test('the test that is given has the same events', () => {
     const { state } = play(load('open'));
     const program = testOf(state);

@@ -198,7 +198,7 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     const text = await textOf(page, '[data-explanation]');
     expect(text).toContain(position.toString(16).padStart(8, '0'));
     expect(text).toContain(owner);
-    expect(text).toContain('HAProxy would take the nearest point');
+    expect(text).toContain('HAProxy would take the nearest one');
     await close();
   });
 

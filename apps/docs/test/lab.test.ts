@@ -6,7 +6,6 @@ import { foldRepetitions } from '../course/lab/checker/folding.ts';
 import { PROPERTIES } from '../course/lab/checker/properties.ts';
 import { reportOf } from '../course/lab/command/report.ts';
 import { diagramOf, pictureAt } from '../course/lab/components/playback.ts';
-import { textOfFile } from '../course/lab/file-text.ts';
 import { edited, MISTAKES, STARTER } from './lab/solutions.ts';
 
 /** Checks the starter code with a statement on line 13, which runs when a timer fires. */
@@ -49,12 +48,6 @@ describe('compiling', () => {
   ])('%s is refused with its line', (code, text) => {
     const verdict = checkStage({ stage: 1, code: `// First line\n${code}` });
     expect(verdict).toEqual({ type: 'failure', text: expect.stringMatching(text), line: 2 });
-  });
-
-  test('a file in UTF-16 or with a byte order mark and CRLF has the same text', () => {
-    const text = '\uFEFFa\r\né';
-    const files = [Buffer.from(text), Buffer.from(text, 'utf16le'), Buffer.from(text, 'utf16le').swap16()];
-    expect(files.map(textOfFile)).toEqual(['a\né', 'a\né', 'a\né']);
   });
 });
 

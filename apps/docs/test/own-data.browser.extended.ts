@@ -37,6 +37,9 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
     const { page, paste, close } = await open(`demos/${name}/`);
     await paste(keyField, listOf(3_000));
     await page.getByText('3,000 distinct keys').waitFor();
+    expect(await textOf(page, '.kit-list-pointer')).toContain('Your list is not in this');
+    await page.getByRole('button', { name: 'Go to your own keys' }).press('Enter');
+    expect(await textOf(page, ':focus')).toBe('Your own keys');
 
     await paste('Paste a list', listOf(100_001));
     await page.getByText('Only the first 100,000 lines are used.').waitFor();
@@ -50,7 +53,46 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
       buffer: Buffer.from('\n'),
     });
     await page.getByText('There is no line').waitFor();
-    expect(await page.locator('.kit-comparison').count()).toBe(0);
+    expect(await page.locator('.kit-comparison, .kit-list-pointer').count()).toBe(0);
+    await close();
+  });
+
+  test.each(['hashring', 'bloom', 'hll', 'cms'])('%s reads UTF-16, and refuses Windows-1252', async (name) => {
+    const { page, close } = await open(`demos/${name}/`);
+    const choose = (buffer: Buffer) =>
+      page.setInputFiles('input[type=file]', { name: 'names.txt', mimeType: 'text/plain', buffer });
+    const names = 'José\nJosè\nZoë\nZoé\ncafé';
+
+    await choose(Buffer.from(`\uFEFF${names}`, 'utf16le'));
+    await page.getByText('names.txt: 5 lines, 5 distinct keys').waitFor();
+    await choose(Buffer.from(names, 'latin1'));
+    await page.getByRole('alert').getByText('names.txt is not UTF-8 text').waitFor();
+    expect(await textOf(page, '[data-keys]')).not.toContain('names.txt');
+    await close();
+  });
+
+  test('the lab refuses a file in Windows-1252, and keeps its code', async () => {
+    const { page, close } = await open('course/lab/election.html');
+    const buffer = Buffer.from('// café', 'latin1');
+    await page.setInputFiles('.lab input[type=file]', { name: 'node.js', mimeType: 'text/javascript', buffer });
+    await page.getByText('node.js is not UTF-8 text').waitFor();
+    expect(await textOf(page, '.lab')).not.toContain('// caf');
+    await close();
+  });
+
+  test('“Which one do I need?” links each package and the example', async () => {
+    const { page, close } = await open('guide/which-one.html');
+    await page.getByLabel('Counts of a stream').press('Space');
+    const links = await page
+      .locator('.which-answer a')
+      .evaluateAll((all) => all.map((a) => (a as HTMLAnchorElement).href));
+    expect(links.map((href) => href.slice(site.url.length))).toEqual([
+      'reference/hll/',
+      'reference/cms/',
+      'reference/bloom/',
+      'demos/hll/',
+      'examples/unique-visitors.html',
+    ]);
     await close();
   });
 
@@ -74,8 +116,12 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
     for (const size of ['0', '2000000000']) {
       await page.locator('.bloom-items input').fill(size);
       await page.keyboard.press('Enter');
-      expect(await textOf(page, '.kit-error')).toContain('from 1 to 1,000,000,000');
+      expect(await textOf(page, '.kit-error')).toContain('from 1 to');
     }
+    const maximum = /from 1 to ([\d,]+)/.exec(await textOf(page, '.kit-error'))![1]!;
+    await page.locator('.bloom-items input').fill(maximum.replaceAll(',', ''));
+    await page.keyboard.press('Enter');
+    expect(await textOf(page, '.kit-sentence')).toContain(`${maximum} items`);
     await close();
   });
 

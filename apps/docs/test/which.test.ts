@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ANSWERS, FIRST, pathOf, QUESTIONS } from '../demos/which/choose.ts';
+import { pageOf } from '../build/repository-files.ts';
+import { ANSWERS, examplePageOf, FIRST, pathOf, QUESTIONS } from '../demos/which/choose.ts';
 
 const root = new URL('../../../', import.meta.url);
 const at = (path: string) => new URL(path, root);
@@ -26,16 +27,15 @@ test('the questions lead to each answer in one way, by five questions at most', 
 test('leader election and locks lead to @dsys/kv, and nothing offers single-decree Paxos for a leader', () => {
   for (const need of ['leader', 'lock']) {
     const { answer } = pathOf({ share: 'coordinate', coordinate: need });
-    expect(ANSWERS[answer!]!.package).toBe('@dsys/kv');
+    expect(ANSWERS[answer!]!.packages).toEqual(['kv']);
   }
   const toPaxos = Object.values(QUESTIONS).flatMap(({ choices }) => choices.filter(({ leads }) => leads === 'once'));
   expect(JSON.stringify([toPaxos, ANSWERS['once']])).not.toMatch(/leader/i);
 });
 
 test('each answer names a package, a program and an experiment that are there', () => {
-  for (const { package: name, program, experiment } of Object.values(ANSWERS)) {
-    for (const each of name.replace('@dsys/', '').split(', '))
-      expect(existsSync(at(`packages/${each}/src`)), each).toBe(true);
+  for (const { packages, program, experiment } of Object.values(ANSWERS)) {
+    for (const each of packages) expect(existsSync(at(`packages/${each}/src`)), each).toBe(true);
     if (program !== undefined) expect(existsSync(at(`examples/${program}`)), program).toBe(true);
     const [path, place] = experiment.link.split('#') as [string, string | undefined];
     const page = path.endsWith('/') ? `${path}index.md` : path.replace(/html$/, 'md');
@@ -51,5 +51,11 @@ test('each answer names a package, a program and an experiment that are there', 
     const source = ['goals.ts', 'demo.ts'].map((file) => at(folder + file)).find((url) => existsSync(url))!;
     const [, goal] = readFileSync(source, 'utf8').split(`id: '${place.slice('goal-'.length)}'`);
     expect(goal?.split("id: '")[0], experiment.link).toContain('solution');
+  }
+});
+
+test('each program links to the page that the build generates for it', () => {
+  for (const program of Object.values(ANSWERS).flatMap((answer) => answer.program ?? [])) {
+    expect(examplePageOf(program)).toBe(pageOf(`examples/${program}`)!.replace(/md$/, 'html'));
   }
 });

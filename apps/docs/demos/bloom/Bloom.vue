@@ -3,6 +3,7 @@
 import { computed, ref, shallowRef, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
+import ListPointer from '../kit/ListPointer.vue';
 import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.ts';
 import BitGrid from './BitGrid.vue';
@@ -31,7 +32,9 @@ const code = computed(() => codeFor(run.state.value, run.action.value));
         <ShapeControl :run="run" class="bloom-last" />
       </div>
       <div class="bloom-column">
-        <WordList :run="run" @list="ownKeys?.open($event)" @show="word = $event" />
+        <WordList :run="run" @list="ownKeys?.open($event)" @show="word = $event">
+          <ListPointer :own-keys="ownKeys" sketch="filter" />
+        </WordList>
         <GoalList :goals="demo.goals" :run="run" class="bloom-last" />
       </div>
     </div>

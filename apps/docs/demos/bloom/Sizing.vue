@@ -6,6 +6,7 @@ import BandChart from '../kit/BandChart.vue';
 import { bytes, number, percent } from '../kit/format.ts';
 import { useSlices } from '../kit/use-slices.ts';
 import type { BloomRun } from './demo.ts';
+import { maxItems } from './max-items.ts';
 import { LAYOUT_CHOICES, MAX_SEED, RATES, type Requirements } from './state.ts';
 import { FILLS, ITEMS, planOf, predictedRate, TRIALS, trials } from './trials.ts';
 
@@ -13,6 +14,7 @@ const props = defineProps<{ run: BloomRun }>();
 const state = computed(() => props.run.state.value);
 const wish = computed(() => state.value.wish);
 const plan = computed(() => planBloomFilter(wish.value));
+const limit = computed(() => maxItems(wish.value));
 const small = computed(() => planOf(wish.value));
 const expected = computed(() => FILLS.map((fill) => predictedRate(small.value, fill * ITEMS)));
 const measured = useSlices(
@@ -53,7 +55,7 @@ function onItems(): void {
             type="number"
             inputmode="numeric"
             min="1"
-            max="1000000000"
+            :max="limit"
             @change="onItems"
           /></label
         >

@@ -41,6 +41,7 @@ function act(type: 'add' | 'ask'): void {
       <button type="submit" class="kit-button primary" :disabled="!ready">Add it</button>
       <button type="button" class="kit-button" :disabled="!ready" @click="act('ask')">Look it up</button>
     </form>
+    <slot />
     <p class="bloom-more">
       <button type="button" class="kit-button small" @click="run.act({ type: 'more', count: 10 })">Add 10 words</button>
       <button type="button" class="kit-button small" @click="run.act({ type: 'more', count: 50 })">Add 50</button>

@@ -1,8 +1,8 @@
 /** The demo's state and actions, as plain data and pure functions. */
-import { planBloomFilter } from '@dsys/bloom';
-import { abridged } from '../kit/format.ts';
+import { abridged, percent } from '../kit/format.ts';
 import { fieldsOf, integerIn, oneOf, readKey, unknownStep } from '../kit/read.ts';
 import { filterOf, firstFalsePositive } from './filter.ts';
+import { maxItems } from './max-items.ts';
 import { nextWords } from './samples.ts';
 
 /** A filter small enough to see every bit. */
@@ -91,8 +91,6 @@ export function step(state: State, action: Action): State {
     case 'shape':
       return { ...state, shape: action.shape };
     case 'wish':
-      // The package's own refusal is a sentence too: too many items for 2^32 bits.
-      planBloomFilter(action.wish);
       return { ...state, wish: action.wish };
     case 'seed':
       return { ...state, seed: action.seed };
@@ -149,9 +147,10 @@ function readShape(value: unknown): Shape {
 
 function readRequirements(value: unknown): Requirements {
   const { expected, falsePositiveRate, layout } = fieldsOf(value);
-  return {
-    expected: integerIn('The number of items', expected, 1, 1_000_000_000),
+  const target = {
     falsePositiveRate: oneOf('The rate', falsePositiveRate, RATES),
     layout: oneOf('The layout', layout, LAYOUT_CHOICES),
   };
+  const what = `At ${percent(target.falsePositiveRate)} with the layout “${target.layout}”, the number of items`;
+  return { expected: integerIn(what, expected, 1, maxItems(target)), ...target };
 }

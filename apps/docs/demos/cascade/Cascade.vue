@@ -38,7 +38,7 @@ function reset(changes: Partial<Settings> = {}): void {
         <Loads :state="state" @crash="crash" />
         <div class="cascade-settings">
           <fieldset class="kit-choices">
-            <legend>Points per node</legend>
+            <legend>Virtual nodes per node</legend>
             <label v-for="pointsPerNode in POINTS" :key="pointsPerNode"
               ><input
                 type="radio"

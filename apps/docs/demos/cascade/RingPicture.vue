@@ -45,7 +45,7 @@ const isHealthy = computed(() => props.state.ring !== null && overloadedIn(props
     class="cascade-ring"
     viewBox="-184 -184 368 368"
     role="img"
-    :aria-label="`A ring of ${counted(state.ring?.size ?? 0, 'node')} with ${counted(state.pointsPerNode, 'point')} each: ${status}.`"
+    :aria-label="`A ring of ${counted(state.ring?.size ?? 0, 'node')} with ${counted(state.pointsPerNode, 'virtual node')} each: ${status}.`"
   >
     <circle class="cascade-track" :r="(INNER + OUTER) / 2" :stroke-width="OUTER - INNER - 1" />
     <path v-for="(d, slot) in bands" :key="slot" :d="d" :style="{ fill: `var(--node-${slot})` }" />

@@ -28,20 +28,20 @@ const goals: readonly Goal<Action, State>[] = [
   {
     id: 'cascade',
     title: 'Bring down all six nodes with one crash.',
-    hint: 'With one point per node, a single neighbour receives the whole load of a failed node.',
+    hint: 'With one virtual node per node, a single neighbour receives the whole load of a failed node.',
     solution: () => ({ options: ONE_POINT, actions: CASCADE }),
     reachedBy: (_before, _action, after) => after.ring === null && crashesIn(after) === 1,
   },
   {
     id: 'survive',
     title: 'Survive a crash with a capacity of 1,450.',
-    hint: 'More points per node divide the load among more neighbours.',
+    hint: 'More virtual nodes divide the load among more neighbours.',
     solution: () => ({ options: VIRTUAL_NODES, actions: [CRASH] }),
     reachedBy: (_before, _action, after) => after.capacity === ONE_POINT.capacity && survivesCrash(after),
   },
   {
     id: 'limit',
-    title: 'Overload a node although there are 200 points per node.',
+    title: 'Overload a node although there are 200 virtual nodes per node.',
     hint: 'Virtual nodes add no capacity. How many nodes do 6,000 requests per second need?',
     solution: () => ({ options: VIRTUAL_NODES, actions: [CRASH, { type: 'crash', node: 'B' }] }),
     reachedBy: (_before, _action, after) =>
@@ -50,7 +50,7 @@ const goals: readonly Goal<Action, State>[] = [
 ];
 
 const summaryOf = ({ pointsPerNode }: Settings): string =>
-  `Six nodes are up, with ${counted(pointsPerNode, 'point')} each.`;
+  `Six nodes are up, with ${counted(pointsPerNode, 'virtual node')} each.`;
 
 function narrate(before: State, action: Action, after: State): string {
   if (action.type === 'reset') return summaryOf(after);
@@ -77,7 +77,7 @@ export const cascadeDemo: Demo<Settings, Action, State> = {
   step,
   label(action) {
     if (action.type === 'reset')
-      return `${counted(action.pointsPerNode, 'point')}, capacity ${number(action.capacity)}`;
+      return `${counted(action.pointsPerNode, 'virtual node')}, capacity ${number(action.capacity)}`;
     return action.type === 'crash' ? `crash ${action.node}` : 'overload';
   },
   narrate,

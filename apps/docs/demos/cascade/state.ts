@@ -3,7 +3,7 @@ import { Ring } from '@dsys/hashring';
 import type { DemoNode } from '../hashring/strategies.ts';
 import { fieldsOf, oneOf, unknownStep } from '../kit/read.ts';
 
-/** With one point per node, these addresses hash to almost evenly spaced positions, in clockwise order. */
+/** With one virtual node per node, these addresses hash to almost evenly spaced positions, in clockwise order. */
 export const ADDRESSES: readonly string[] = [
   '10.0.0.41',
   '10.0.0.163',
@@ -80,7 +80,7 @@ export function step(state: State, action: Action): State {
 export function readSettings(value: unknown): Settings {
   const { pointsPerNode, capacity } = fieldsOf(value);
   return {
-    pointsPerNode: oneOf('The number of points per node', pointsPerNode, POINTS),
+    pointsPerNode: oneOf('The number of virtual nodes per node', pointsPerNode, POINTS),
     capacity: oneOf('The capacity', capacity, CAPACITIES),
   };
 }

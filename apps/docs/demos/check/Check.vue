@@ -12,11 +12,11 @@ import { testOf } from './code.ts';
 import { checkDemo } from './demo.ts';
 import Editor from './Editor.vue';
 import { EXAMPLES } from './examples.ts';
-import { type ImportedHistory, importHistory, type JudgedHistory, type RefusedHistory } from './import.ts';
 import { freshOperation, KINDS, kindOf } from './models.ts';
 import OwnHistory from './OwnHistory.vue';
 import { checkDrawn, type Drawn, MAX_CLIENTS, packed } from './operation.ts';
 import { checkBoard, clientName, lines, timeLineOf } from './results.ts';
+import { type Input, useOwnHistory } from './use-own-history.ts';
 import VerdictBanner from './VerdictBanner.vue';
 import Verdicts from './Verdicts.vue';
 
@@ -35,9 +35,8 @@ const board = computed(() => {
 const timeLine = computed(() => timeLineOf(board.value, MAX_CLIENTS));
 const verdicts = computed(() => checkBoard(board.value));
 const chosen = computed(() => board.value.drawn.find(({ id }) => id === selected.value));
-/** The reader's history, if it is shown instead of the board. */
-const own = shallowRef<JudgedHistory | RefusedHistory | null>(null);
-const ownKind = computed(() => (own.value?.type === 'judged' ? own.value.kind : kind.value));
+const ownHistory = useOwnHistory(run);
+const { result: own, kind: ownKind, draft, isDraftUnchecked } = ownHistory;
 const caption = computed(() => {
   if (own.value === null) return undefined;
   return own.value.type === 'judged' ? own.value.note : 'Your history could not be checked.';
@@ -50,7 +49,6 @@ const boardBox = ref<InstanceType<typeof Board>>();
 const editor = ref<InstanceType<typeof Editor>>();
 
 watch(state, () => (trial.value = null));
-watch(run.history, () => (own.value = null), { flush: 'sync' });
 // Another example, or an imported history, uses the same IDs for other operations.
 watch(state, (now, before) => {
   if (now.example !== before.example || run.action.value?.type === 'bring') selected.value = null;
@@ -102,15 +100,8 @@ function remove(id: number): void {
   if (next) void nextTick(() => boardBox.value?.focusOn(next.id));
 }
 
-async function show(imported: ImportedHistory): Promise<void> {
-  run.errorMessage.value = '';
-  if (imported.type === 'editable') {
-    run.act({ type: 'bring', kind: imported.kind.id, operations: imported.operations });
-    if (run.errorMessage.value !== '') own.value = { type: 'refused', reason: run.errorMessage.value };
-  } else {
-    own.value = imported;
-  }
-
+async function show(input: Input): Promise<void> {
+  ownHistory.open(input);
   await nextTick();
   result.value!.querySelector('.check-verdict')!.scrollIntoView({ block: 'center' });
 }
@@ -138,7 +129,7 @@ function load(example: string): void {
             type="radio"
             name="check-kind"
             :checked="each.id === ownKind.id"
-            @change="run.act({ type: 'kind', kind: each.id })"
+            @change="ownHistory.choose(each)"
           />{{ each.title }}</label
         >
       </fieldset>
@@ -161,11 +152,11 @@ function load(example: string): void {
 
     <div ref="result">
       <OwnHistory v-if="own" :history="own" />
-      <VerdictBanner v-else :verdict="verdicts.linear" :model="kind.model" :name-of="clientName" />
+      <VerdictBanner v-else :verdicts="verdicts" :model="kind.model" :name-of="clientName" />
     </div>
 
     <p v-if="own" class="check-below"
-      ><button type="button" class="kit-button" @click="own = null">Back to the board</button></p
+      ><button type="button" class="kit-button" @click="ownHistory.close()">Back to the board</button></p
     >
     <template v-else>
       <Board
@@ -208,6 +199,6 @@ function load(example: string): void {
         <GoalList :goals="demo.goals" :run="run" />
       </div>
     </template>
-    <ImportExport :drawn="own ? null : state.drawn" @open="show(importHistory($event, kind))" @refuse="show" />
+    <ImportExport v-model="draft" :is-unchecked="isDraftUnchecked" :drawn="own ? null : state.drawn" @open="show" />
   </DemoFrame>
 </template>

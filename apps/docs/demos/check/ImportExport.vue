@@ -2,14 +2,20 @@
 /** A history of one's own in, and this one out. Nothing leaves the page. */
 import { ref } from 'vue';
 import CopyButton from '../kit/CopyButton.vue';
+import { readText } from '../kit/file-text.ts';
 import { takeLongPaste } from '../kit/paste.ts';
-import { MAX_BYTES, type RefusedHistory, TOO_LARGE } from './import.ts';
+import { MAX_BYTES, TOO_LARGE } from './import.ts';
 import { type Drawn, ndjsonOf } from './operation.ts';
+import type { Input } from './use-own-history.ts';
 
-/** `drawn` is null while the board is hidden. */
-const props = defineProps<{ drawn: readonly Drawn[] | null }>();
-const emit = defineEmits<{ open: [text: string]; refuse: [history: RefusedHistory] }>();
-const text = ref('');
+const props = defineProps<{
+  /** Null while the board is hidden. */
+  drawn: readonly Drawn[] | null;
+  /** Whether the verdict is about something other than the text. */
+  isUnchecked: boolean;
+}>();
+const emit = defineEmits<{ open: [input: Input] }>();
+const text = defineModel<string>({ required: true });
 const over = ref(false);
 
 function openPasted(pasted: string): void {
@@ -20,8 +26,8 @@ function openPasted(pasted: string): void {
 async function openFile(file: File | undefined): Promise<void> {
   over.value = false;
   if (!file) return;
-  if (file.size > MAX_BYTES) emit('refuse', TOO_LARGE);
-  else emit('open', await file.text());
+  if (file.size > MAX_BYTES) return emit('open', TOO_LARGE);
+  emit('open', await readText(file).catch(({ message }: Error): Input => ({ type: 'refused', reason: message })));
 }
 
 function onFile(event: Event): void {
@@ -73,6 +79,9 @@ function save(): void {
         <button v-if="drawn" type="button" class="kit-button" @click="save">Save this one as ndjson</button>
         <CopyButton v-if="drawn" :text="() => ndjsonOf(drawn!)" label="Copy this one as ndjson" />
       </p>
+      <p class="check-unchecked" role="status">{{
+        isUnchecked ? 'The verdict above is not about this text. Press “Check it”.' : ''
+      }}</p>
     </div>
   </section>
 </template>

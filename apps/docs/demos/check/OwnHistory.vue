@@ -27,7 +27,7 @@ const nameOf: ProcessName = (process) => `process ${process}`;
       {{ history.reason }}
     </p>
     <template v-else>
-      <VerdictBanner :verdict="history.verdicts.linear" :model="history.kind.model" :name-of="nameOf" />
+      <VerdictBanner :verdicts="history.verdicts" :model="history.kind.model" :name-of="nameOf" />
       <div v-if="picture" class="kit-scroll" role="group" aria-label="Your history on a time line" tabindex="0">
         <Drawing :shape="picture" :css="TIME_LINE_CSS" />
       </div>

@@ -1,18 +1,18 @@
 <script setup lang="ts">
 /** Whether a history is linearizable, and why. */
-import type { Model, Verdict } from '@dsys/check';
+import type { Model } from '@dsys/check';
 import { verdictSentence } from '@dsys/drawing';
-import type { ProcessName } from './results.ts';
+import type { ProcessName, Verdicts } from './results.ts';
 
-defineProps<{ verdict: Verdict; model: Model<unknown>; nameOf: ProcessName }>();
+defineProps<{ verdicts: Verdicts; model: Model<unknown>; nameOf: ProcessName }>();
 const MARKS = { ok: '✓', illegal: '✕', unknown: '?' };
 const TITLES = { ok: 'Linearizable.', illegal: 'Not linearizable.', unknown: 'Undecided.' };
 </script>
 
 <template>
-  <p class="check-verdict" :class="verdict.verdict" aria-live="off">
-    <span aria-hidden="true">{{ MARKS[verdict.verdict] }}</span>
-    <strong>{{ TITLES[verdict.verdict] }}</strong>
-    {{ verdictSentence(verdict, model, nameOf) }}
+  <p class="check-verdict" :class="verdicts.linear.verdict" aria-live="off">
+    <span aria-hidden="true">{{ MARKS[verdicts.linear.verdict] }}</span>
+    <strong>{{ TITLES[verdicts.linear.verdict] }}</strong>
+    {{ verdictSentence(verdicts.linear, { history: verdicts.history, model, nameOf }) }}
   </p>
 </template>

@@ -2,11 +2,11 @@
  * Reads the reader's own history as `dsys check` does, and judges all of it. The limits of the board and of the picture
  * decide only what is drawn.
  */
-import { HistoryError, linearizable, type Operation, operationsOf, type Verdict } from '@dsys/check';
-import { type FileEvent, HistoryReader, pictureOf, type ReadHistory, type TimeLine } from '@dsys/drawing';
+import { HistoryError, linearizable, ModelError, type Operation, operationsOf, type Verdict } from '@dsys/check';
+import { type FileEvent, HistoryReader, pictureOf, placeOfEvent, type ReadHistory, type TimeLine } from '@dsys/drawing';
 import { parseEDNString } from 'edn-data';
 import { counted } from '../kit/format.ts';
-import { KINDS, type Kind, knowsAll } from './models.ts';
+import { canCheck, KINDS, type Kind, knowsAll } from './models.ts';
 import { checkDrawn, MAX_CLIENTS, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.ts';
 import { checkWeakerModels, type Verdicts } from './results.ts';
 
@@ -39,51 +39,89 @@ export const TOO_LARGE: RefusedHistory = { type: 'refused', reason: 'It has more
 const STEPS = { steps: 3_000_000, explainSteps: 100_000 };
 const MAX_PICTURED_PROCESSES = 30;
 
-/** @param preferred - The model to use if it supports all operations. */
-export function importHistory(text: string, preferred: Kind): ImportedHistory {
+/**
+ * @param preferred - The model to use if it supports all operations.
+ * @param options - With `isChosen`, no other model is tried.
+ */
+export function importHistory(
+  text: string,
+  preferred: Kind,
+  { isChosen = false }: { isChosen?: boolean } = {},
+): ImportedHistory {
   if (text.length > MAX_BYTES) return TOO_LARGE;
 
-  let history: ReadHistory | undefined;
   try {
-    history = read(text);
-    return judge(history, preferred);
+    const history = read(text);
+    return withLines(history.listed, () => judge(history, preferred, isChosen));
   } catch (error) {
-    const { message } = error as Error;
-    const isAboutEvents = error instanceof HistoryError && history !== undefined;
-    return { type: 'refused', reason: isAboutEvents ? withLines(message, history!.listed) : message };
+    return { type: 'refused', reason: (error as Error).message };
   }
 }
 
 function read(text: string): ReadHistory {
-  const reader = new HistoryReader({ parseEdn: parseEDNString });
+  const reader = new HistoryReader({
+    parseEdn: parseEDNString,
+    remedyWithoutPairs: 'remove "value" from the invocations of its reads',
+  });
   for (const [i, line] of text.split(/\r?\n/).entries()) {
     if (line.trim() !== '') reader.add(line, i + 1);
   }
   return reader.end();
 }
 
-/** Replaces the event indexes in a message, which count from 0, with places that the reader can find. */
-const withLines = (message: string, events: readonly FileEvent[]): string =>
-  message.replace(/(?<=^| at )event (\d+)/g, (_, index: string) => {
-    const event = events[Number(index)]!;
-    const sameLine = events.filter(({ line }) => line === event.line);
-    return `line ${event.line}${sameLine.length > 1 ? `, event ${sameLine.indexOf(event) + 1}` : ''}`;
-  });
+/** Runs a check. In its errors, replaces the indexes of events and operations with places that the reader can find. */
+function withLines<T>(events: readonly FileEvent[], check: () => T): T {
+  try {
+    return check();
+  } catch (error) {
+    if (error instanceof ModelError) {
+      throw new RangeError(`${placeOfEvent(events, error.operation.start)}: ${(error.cause as Error).message}`);
+    }
+    if (error instanceof HistoryError) {
+      throw new RangeError(
+        error.message.replace(
+          /(?<=^| at )event (\d+)/g,
+          (text, at: string) => placeOfEvent(events, Number(at)) ?? text,
+        ),
+      );
+    }
+    throw error;
+  }
+}
 
-function judge(history: ReadHistory, preferred: Kind): ImportedHistory {
+/** Returns the model to check with. Throws a `RangeError` that names an operation which it lacks. */
+function kindFor({ listed }: ReadHistory, operations: readonly Operation[], preferred: Kind, isChosen: boolean): Kind {
+  const canCheckAll = (kind: Kind): boolean => operations.every(({ f }) => canCheck(kind, f));
+  const candidates = [preferred, ...KINDS];
+  const fitting = candidates.find((kind) => knowsAll(kind, operations)) ?? candidates.find(canCheckAll);
+  if (fitting !== undefined && !isChosen) return fitting;
+  if (canCheckAll(preferred)) return preferred;
+
+  // If no model fits, blame the operation at which the last one fails.
+  const firstUnknown = (kind: Kind): number => operations.findIndex(({ f }) => !canCheck(kind, f));
+  const { f, start } = operations[Math.max(...(fitting === undefined ? KINDS : [preferred]).map(firstUnknown))]!;
+  const place = placeOfEvent(listed, start);
+  if (fitting !== undefined) {
+    throw new RangeError(
+      `${place}: the model “${preferred.title}” has no operation “${f}”. Choose the model “${fitting.title}”.`,
+    );
+  }
+
+  const offered = KINDS.map(({ title, forms }) => `${title} (${forms.map((form) => form.f).join(', ')})`);
+  throw new RangeError(
+    `${place}: no model of this page has “${f}” and all earlier operations. Use those of one model: ${offered.join(', ')}.`,
+  );
+}
+
+function judge(history: ReadHistory, preferred: Kind, isChosen: boolean): ImportedHistory {
   const operations = operationsOf(history.listed);
   if (operations.length === 0) throw new RangeError('It has no operation of a client that may have taken effect.');
 
-  const kind = [preferred, ...KINDS].find((each) => knowsAll(each, operations));
-  if (kind === undefined) {
-    const names = [...new Set(operations.map(({ f }) => f))].slice(0, 6).join(', ');
-    throw new RangeError(`No model of this page has all of these operations: ${names}. dsys check has more models.`);
-  }
-
+  const kind = kindFor(history, operations, preferred, isChosen);
   const linear = linearizableInBothOrders(history, kind);
   const isAsWritten = history.nemesisEvents === 0 && !history.isIndependent && history.byTime === undefined;
   const hasFailed = history.listed.some(({ type }) => type === 'fail');
-  const editable = isAsWritten && !hasFailed ? onBoard(operations) : null;
+  const editable = isAsWritten && !hasFailed && knowsAll(kind, operations) ? onBoard(operations) : null;
   if (editable !== null) return { type: 'editable', kind, operations: editable };
 
   const counterexample = linear.verdict === 'illegal' ? linear.witness.operations : undefined;
@@ -100,7 +138,7 @@ function judge(history: ReadHistory, preferred: Kind): ImportedHistory {
   return {
     type: 'judged',
     kind,
-    verdicts: { linear, ...checkWeakerModels(history.listed, kind, linear) },
+    verdicts: { history: history.listed, linear, ...checkWeakerModels(history.listed, kind, linear) },
     timeLine: pictured === undefined ? null : timeLineOf(pictured, linear, kind),
     note: notes.filter(Boolean).join(' '),
   };
@@ -111,7 +149,7 @@ function linearizableInBothOrders({ listed, byTime }: ReadHistory, { model }: Ki
   const verdict = linearizable(listed, model, STEPS);
   if (byTime === undefined || verdict.verdict !== 'ok') return verdict;
 
-  const other = linearizable(byTime, model, STEPS);
+  const other = withLines(byTime, () => linearizable(byTime, model, STEPS));
   if (other.verdict === 'illegal') {
     throw new RangeError(
       'It is linearizable in the order of its lines, but not in the order of its times. Sort the events by time, or remove the times.',

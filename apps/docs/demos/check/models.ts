@@ -90,9 +90,21 @@ export const kindOf = (id: string): Kind => KINDS.find((kind) => kind.id === id)
 
 export const formOf = (kind: Kind, f: string): Form | undefined => kind.forms.find((each) => each.f === f);
 
-/** Whether the model supports all of these operations. */
+/** Whether the board offers all of these operations for this model. */
 export const knowsAll = (kind: Kind, drawn: readonly Pick<Drawn, 'f'>[]): boolean =>
   drawn.every(({ f }) => formOf(kind, f) !== undefined);
+
+/** The register models accept both names, although the board offers only one. */
+const SYNONYMS = new Map([
+  ['read', 'get'],
+  ['get', 'read'],
+  ['write', 'put'],
+  ['put', 'write'],
+]);
+
+/** Whether the model can check an operation of this name. */
+export const canCheck = (kind: Kind, f: string): boolean =>
+  kind.forms.some((each) => each.f === f || each.f === SYNONYMS.get(f));
 
 /** Creates an operation of this kind at this position that differs from the existing ones. */
 export function freshOperation(

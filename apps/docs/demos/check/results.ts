@@ -11,7 +11,15 @@ import {
   sessionGuarantees,
   type Verdict,
 } from '@dsys/check';
-import { type Bar, callText, listed, pictureOf, type TimeLine } from '@dsys/drawing';
+import {
+  type Bar,
+  callText,
+  type LocatedEvent,
+  listed,
+  pictureOf,
+  placeOfOperation,
+  type TimeLine,
+} from '@dsys/drawing';
 import { plural } from '../kit/format.ts';
 import { type Kind, kindOf } from './models.ts';
 import { type Drawn, eventsOf } from './operation.ts';
@@ -23,11 +31,12 @@ export interface Board {
 }
 
 export interface Verdicts {
+  readonly history: readonly LocatedEvent[];
   readonly linear: Verdict;
   /** Null if the history is linearizable, which implies sequential consistency. */
   readonly sequential: SequentialVerdict | null;
-  /** Null unless the values are version numbers. */
-  readonly breaches: readonly SessionViolation[] | null;
+  /** The violations of the session guarantees, or a sentence on why they cannot be judged. */
+  readonly breaches: readonly SessionViolation[] | string;
 }
 
 export interface CheckResult extends Verdicts {
@@ -40,6 +49,9 @@ const LINEAR_STEPS = 400_000;
 const SEQUENTIAL_STEPS = 100_000;
 /** A step of the sequential search copies one entry per process, key and open operation. This limits their total. */
 const SEQUENTIAL_ENTRIES = 1_000_000;
+
+const NO_VERSIONS = 'Requires reads of increasing version numbers that are written sequentially.';
+const UNWRITTEN_VERSION = 'A read returned a value that no operation had written, so it is neither newer nor older.';
 
 const known = new WeakMap<readonly Drawn[], Map<string, CheckResult>>();
 
@@ -58,6 +70,7 @@ function runChecks(board: Board): CheckResult {
   const byId = new Map(board.drawn.map((each) => [each.id, each]));
   const linear = linearizable(events, kind.model, { steps: LINEAR_STEPS });
   return {
+    history: events,
     linear,
     ...checkWeakerModels(events, kind, linear),
     operations: operationsOf(events).map((operation) => ({ operation, drawn: byId.get(ids[operation.start]!)! })),
@@ -69,8 +82,8 @@ export function checkWeakerModels(
   events: readonly HistoryEvent[],
   { model, hasVersions }: Kind,
   linear: Verdict,
-): Omit<Verdicts, 'linear'> {
-  if (linear.verdict === 'ok') return { sequential: null, breaches: hasVersions ? [] : null };
+): Pick<Verdicts, 'sequential' | 'breaches'> {
+  if (linear.verdict === 'ok') return { sequential: null, breaches: hasVersions ? [] : NO_VERSIONS };
 
   const operations = operationsOf(events);
   const entries =
@@ -80,20 +93,36 @@ export function checkWeakerModels(
   const steps = Math.min(SEQUENTIAL_STEPS, Math.ceil(SEQUENTIAL_ENTRIES / entries));
   const sequential = sequentiallyConsistent(events, model, { steps });
 
-  if (!hasVersions) return { sequential, breaches: null };
+  if (!hasVersions) return { sequential, breaches: NO_VERSIONS };
   if (sequential.verdict === 'ok') return { sequential, breaches: [] };
-  return { sequential, breaches: writesVersions(operations) ? sessionGuarantees(events) : null };
+  if (!writesVersions(operations)) return { sequential, breaches: NO_VERSIONS };
+  if (!readsWrittenVersions(operations)) return { sequential, breaches: UNWRITTEN_VERSION };
+  return { sequential, breaches: sessionGuarantees(events, { version: versionOf }) };
+}
+
+const isRead = ({ f }: Operation): boolean => f === 'read' || f === 'get';
+
+/** The initial null is older than every version, including 0. */
+const versionOf = (operation: Operation): number =>
+  Number((isRead(operation) ? operation.output : operation.input) ?? -1);
+
+/** Whether each read returned null, or a version whose write had begun. Any other number is neither newer nor older. */
+function readsWrittenVersions(operations: readonly Operation[]): boolean {
+  const writes = operations.filter((each) => !isRead(each));
+  const starts = new Map(writes.map(({ key, input, start }) => [JSON.stringify([key, input]), start]));
+  return operations.filter(isRead).every(({ key, output = null, end }) => {
+    return output === null || (starts.get(JSON.stringify([key, output])) ?? end) < end;
+  });
 }
 
 /** Numbers are versions if each write of a key starts after the previous one has ended, and writes a larger number. */
 function writesVersions(operations: readonly Operation[]): boolean {
   const latest = new Map<string, Operation>();
   return operations
-    .filter(({ f }) => !/^(read|get)$/.test(f))
+    .filter((each) => !isRead(each))
     .every((write) => {
       const last = latest.get(write.key);
       latest.set(write.key, write);
-      // A read of nothing counts as version 0.
       if (!/^(write|put)$/.test(write.f) || typeof write.input !== 'number' || write.input < 0) return false;
       return last === undefined || (last.end < write.start && Number(last.input) < write.input);
     });
@@ -162,15 +191,10 @@ export interface Line {
 }
 
 /** All verdicts, the strongest first. */
-export function lines({ linear, sequential, breaches }: Verdicts, nameOf: ProcessName = clientName): Line[] {
+export function lines({ history, linear, sequential, breaches }: Verdicts, nameOf: ProcessName = clientName): Line[] {
+  const located = (operation: Operation): string => quoted(operation) + placeOfOperation(history, operation);
   const session = (guarantee: SessionViolation['guarantee'], name: string, fine: string): Line => {
-    if (breaches === null)
-      return {
-        id: guarantee,
-        name,
-        holds: null,
-        sentence: 'Requires reads of increasing version numbers that are written sequentially.',
-      };
+    if (typeof breaches === 'string') return { id: guarantee, name, holds: null, sentence: breaches };
     const breach = breaches.find((each) => each.guarantee === guarantee);
     if (breach === undefined) return { id: guarantee, name, holds: true, sentence: fine };
     const { earlier, later } = breach;
@@ -178,7 +202,7 @@ export function lines({ linear, sequential, breaches }: Verdicts, nameOf: Proces
       id: guarantee,
       name,
       holds: false,
-      sentence: `${capital(nameOf(later.process))} read an older value: ${quoted(later)} came after its ${quoted(earlier)}.`,
+      sentence: `${capital(nameOf(later.process))} read an older value: ${located(later)} came after its ${located(earlier)}.`,
     };
   };
   return [

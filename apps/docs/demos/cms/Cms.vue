@@ -4,6 +4,7 @@ import accessLog from 'virtual:access-log';
 import { computed, ref, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
+import ListPointer from '../kit/ListPointer.vue';
 import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.ts';
 import { compareCounts } from './own-keys.ts';
@@ -32,7 +33,9 @@ const code = computed(() => codeFor(run.state.value, shown.value));
         <Table :run="run" :report="report" :shown="shown" />
       </div>
       <div class="cms-controls">
-        <Controls :run="run" @list="ownKeys?.open($event)" />
+        <Controls :run="run" @list="ownKeys?.open($event)">
+          <ListPointer :own-keys="ownKeys" sketch="sketch" />
+        </Controls>
         <GoalList :goals="demo.goals" :run="run" />
       </div>
     </div>

@@ -92,5 +92,6 @@ function ask(): void {
       >
       <button type="submit" class="kit-button" :disabled="!ready">Ask</button>
     </form>
+    <slot />
   </div>
 </template>

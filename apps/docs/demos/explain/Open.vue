@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** A sample, a file, or hexadecimal. Nothing leaves the page. */
 import { ref } from 'vue';
+import { readBytes } from '../kit/file-text.ts';
 import type { ExplainRun } from './demo.ts';
 import { blobIn, bytesOfHex } from './explain.ts';
 import { SAMPLES } from './samples.ts';
@@ -11,9 +12,9 @@ const emit = defineEmits<{ refuse: [] }>();
 const text = ref('');
 const over = ref(false);
 
-function open(name: string, read: () => Uint8Array): void {
+async function open(name: string, read: () => Uint8Array | Promise<Uint8Array>): Promise<void> {
   try {
-    const blob = blobIn({ name, bytes: read() });
+    const blob = blobIn({ name, bytes: await read() });
     props.run.act(dropOf(blob.name, blob.bytes));
   } catch (error) {
     props.run.errorMessage.value = error instanceof Error ? error.message : String(error);
@@ -23,9 +24,7 @@ function open(name: string, read: () => Uint8Array): void {
 
 async function openFile(file: File | undefined): Promise<void> {
   over.value = false;
-  if (!file) return;
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  open(file.name, () => bytes);
+  if (file) await open(file.name, () => readBytes(file));
 }
 
 function onFile(event: Event): void {

@@ -20,7 +20,7 @@ const event = computed(() => (change.value ? pathTo(props.run.history.value, cha
   <section class="kit-part" aria-labelledby="ring-compare">
     <h2 id="ring-compare" class="kit-h">The same change, three ways</h2>
     <p v-if="!change">
-      Add, remove or reweight a node to compare the same change on a ring with one point per node, and on
+      Add, remove or reweight a node to compare the same change on a ring with one virtual node per node, and on
       <code>hash % n</code>.
     </p>
     <template v-else>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One key: where it is, which point takes it, who is next. */
+/** One key: where it is, which virtual node takes it, who is next. */
 import { computed } from 'vue';
 import { fixed } from '../kit/format.ts';
 import type { HashRingRun } from './demo.ts';
@@ -46,10 +46,10 @@ function next(by: number): void {
     <template v-else>
       <p v-if="explanation" data-explanation>
         It hashes to position <code>{{ hex(explanation.position) }}</code>,
-        {{ degrees(explanation.position) }} clockwise from the top. The next point clockwise is
-        {{ degrees(explanation.distance) }} on{{ explanation.wrapped ? ', past the top' : '' }}: point
+        {{ degrees(explanation.position) }} clockwise from the top. The next virtual node clockwise is
+        {{ degrees(explanation.distance) }} on{{ explanation.wrapped ? ', past the top' : '' }}: number
         {{ explanation.point.virtualNode }} of
-        <strong>{{ explanation.owner.id }}</strong>. HAProxy would take the nearest point either way:
+        <strong>{{ explanation.owner.id }}</strong>. HAProxy would take the nearest one either way:
         {{ nearest === explanation.owner.id ? 'for this key the same node.' : `here ${nearest}.` }}
       </p>
       <p v-else data-explanation>

@@ -75,7 +75,7 @@ const walk = computed(() => {
 const description = computed(() => {
   const { strategy, pointsPerNode, nodes } = state.value;
   const what = isRing.value
-    ? `A ring of ${counted(nodes.length, 'node')} with ${counted(pointsPerNode, 'point')} each`
+    ? `A ring of ${counted(nodes.length, 'node')} with ${counted(pointsPerNode, 'virtual node')} each`
     : `Keys placed by ${strategyOf(strategy).title} on ${counted(nodes.length, 'node')}`;
   return happened.value ? `${what}; ${percent(movement.value.share)} of the keys moved at the last event.` : `${what}.`;
 });
@@ -139,7 +139,7 @@ const toggle = (slot: number): void =>
       <template v-else>
         <text y="-14" class="ring-big">{{ counted(state.nodes.length, 'node') }}</text>
         <text y="20" class="ring-small">{{ counted(arcs.length, 'arc') }}</text>
-        <text y="48" class="ring-small quiet">{{ counted(state.pointsPerNode, 'point') }} per node</text>
+        <text y="48" class="ring-small quiet">{{ counted(state.pointsPerNode, 'virtual node') }} each</text>
       </template>
     </svg>
     <KeyField v-else :marked="movedKeys" :colours="owners" :columns="60" :label="description" class="ring-keys" />
@@ -148,7 +148,7 @@ const toggle = (slot: number): void =>
         Outer ring: the owner of each arc<template v-if="isFine"> (most are finer than a pixel now)</template>. Inner
         ring: the previous owner, if it changed.
         <span class="nowrap"><span class="ring-dot" aria-hidden="true" /> is the key you follow;</span> it walks
-        clockwise to the next point.
+        clockwise to the next virtual node.
       </template>
       <template v-else>
         {{ strategyOf(state.strategy).title }} has no circle: each square is one of

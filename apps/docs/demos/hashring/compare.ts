@@ -47,7 +47,7 @@ function whatOf(action: Extract<Action, { id: string }>): string {
   }
 }
 
-/** The change as it was made, and two other ways: with one point per node, by `hash % n`, or, if it was made so, with many points. */
+/** The change as it was made, and two other ways: with one virtual node per node, by `hash % n`, or, if it was made so, with many. */
 export function contenders({ before, after, action }: Change, measure: Measure): Contender[] {
   const weighted = [...before.nodes, ...after.nodes].some((node) => node.weight !== 1);
   const play = (name: string, rules: Partial<State>): Contender => {
@@ -58,7 +58,7 @@ export function contenders({ before, after, action }: Change, measure: Measure):
     return {
       name,
       title,
-      rule: is.strategy === 'ring' ? `${counted(is.pointsPerNode, 'point')} per node` : rule,
+      rule: is.strategy === 'ring' ? `${counted(is.pointsPerNode, 'virtual node')} per node` : rule,
       movement,
       marked: measure.movedKeys(was, is).subarray(0, MAX_CELLS),
       successor: action.type === 'remove' ? successorOf(movement, action.id) : '',

@@ -50,7 +50,7 @@ export const STRATEGIES: readonly Strategy[] = [
   {
     name: 'ring',
     title: 'Ring',
-    rule: 'The first point clockwise from the key’s position.',
+    rule: 'The first virtual node clockwise from the key’s position.',
     get capabilities() {
       return Ring.of(example).capabilities;
     },

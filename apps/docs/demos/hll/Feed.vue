@@ -46,6 +46,7 @@ function add(): void {
       >
       <button type="submit" class="kit-button" :disabled="!ready">Add</button>
     </form>
+    <slot />
     <p class="hll-more">
       <button type="button" class="kit-button small" @click="run.act({ type: 'again' })">All of them again</button>
       <button

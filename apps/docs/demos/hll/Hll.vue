@@ -4,6 +4,7 @@ import { computed, ref, shallowRef } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import { number } from '../kit/format.ts';
 import GoalList from '../kit/GoalList.vue';
+import ListPointer from '../kit/ListPointer.vue';
 import OwnKeys from '../kit/OwnKeys.vue';
 import { useRun } from '../kit/use-run.ts';
 import Answers from './Answers.vue';
@@ -33,7 +34,9 @@ const firstDay = computed(() => rowsOf(run.state.value)[0]!);
     <div class="kit-two">
       <Registers :run="run" />
       <div class="hll-side">
-        <Feed :run="run" @list="ownKeys?.open($event)" />
+        <Feed :run="run" @list="ownKeys?.open($event)">
+          <ListPointer :own-keys="ownKeys" sketch="sketch" />
+        </Feed>
         <GoalList :goals="demo.goals" :run="run" />
       </div>
     </div>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** Takes a list of keys or an access log, pasted or from a file, and describes the list in use. Nothing leaves the page. */
 import { ref, useId } from 'vue';
+import { readText } from './file-text.ts';
 import { counted } from './format.ts';
 import { type Field, type KeySet, keysOf } from './keys.ts';
 import { takeLongPaste } from './paste.ts';
@@ -44,8 +45,11 @@ function use(content: string, title = 'Your list'): void {
 async function read(file: File | undefined): Promise<void> {
   over.value = false;
   if (file === undefined) return;
-  if (file.size > MAX_FILE_BYTES) refuse(`${file.name} is larger than 64 MiB; take a part of it.`);
-  else use(await file.text(), file.name);
+  if (file.size > MAX_FILE_BYTES) return refuse(`${file.name} is larger than 64 MiB; take a part of it.`);
+  await readText(file).then(
+    (content) => use(content, file.name),
+    (error: Error) => refuse(error.message),
+  );
 }
 
 function onFile({ target }: Event): void {

@@ -41,12 +41,16 @@ const keyList = ref<InstanceType<typeof KeyList>>();
 /** Uses a list that was pasted elsewhere, and takes the reader to its result. */
 function open(text: string): void {
   keyList.value!.use(text);
+  show();
+}
+
+function show(): void {
   const heading = (keyList.value!.$el as HTMLElement).querySelector('h2')!;
   heading.focus({ preventScroll: true });
   heading.scrollIntoView();
 }
 
-defineExpose({ open });
+defineExpose({ open, show, hasList: computed(() => list.value !== null) });
 </script>
 
 <template>

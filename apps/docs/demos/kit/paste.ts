@@ -1,5 +1,5 @@
 /** A text area takes seconds to lay out much more text than this. */
-const MAX_SHOWN_LENGTH = 50_000;
+export const MAX_SHOWN_LENGTH = 50_000;
 
 /** Passes a long pasted text to `use`, with the text around it, and keeps it out of the text area. */
 export function takeLongPaste(event: ClipboardEvent, use: (text: string) => void): void {

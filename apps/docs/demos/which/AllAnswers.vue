@@ -2,6 +2,7 @@
 /** All packages that the questions lead to, for a reader who would rather see them at once. */
 import { withBase } from 'vitepress';
 import { ANSWERS } from './choose.ts';
+import PackageLinks from './PackageLinks.vue';
 </script>
 
 <template>
@@ -14,7 +15,7 @@ import { ANSWERS } from './choose.ts';
     <tbody>
       <tr v-for="(answer, id) in ANSWERS" :key="id">
         <td>{{ answer.title }}</td>
-        <td data-label="Package"><code>{{ answer.package }}</code></td>
+        <td data-label="Package"><PackageLinks :packages="answer.packages" /></td>
         <td data-label="Settings">{{ answer.settings }}</td>
         <td data-label="Experiment"
           ><a :href="withBase(`/${answer.experiment.link}`)">{{ answer.experiment.text }}</a></td

@@ -3,7 +3,8 @@
 import { withBase } from 'vitepress';
 import { computed, onMounted, ref } from 'vue';
 import { load, save } from '../../runner/storage.ts';
-import { ANSWERS, type Picks, pathOf, QUESTIONS } from './choose.ts';
+import { ANSWERS, examplePageOf, type Picks, pathOf, QUESTIONS } from './choose.ts';
+import PackageLinks from './PackageLinks.vue';
 
 const picks = ref<Picks>({});
 const path = computed(() => pathOf(picks.value));
@@ -18,7 +19,6 @@ onMounted(() => {
     if (saved !== undefined) pick(id, saved.leads);
   }
 });
-const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0]!;
 </script>
 
 <template>
@@ -35,7 +35,7 @@ const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0
     <div role="status">
       <div v-if="answer" class="which-answer">
         <!-- biome-ignore format: wrapping would change the rendered spaces -->
-        <p class="which-package"><a :href="withBase(`/reference/${folder(answer.package)}/`)">{{ answer.package }}</a> <small>{{ answer.title }}</small></p>
+        <p class="which-package"><PackageLinks :packages="answer.packages" /> <small>{{ answer.title }}</small></p>
         <dl>
           <dt>Settings</dt>
           <dd>{{ answer.settings }}</dd>
@@ -43,7 +43,11 @@ const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0
           <dd>{{ answer.experiment.text }} <a :href="withBase(`/${answer.experiment.link}`)">Try it</a></dd>
           <template v-if="answer.program">
             <dt>Example</dt>
-            <dd><code>examples/{{ answer.program }}</code></dd>
+            <dd
+              ><a :href="withBase(`/${examplePageOf(answer.program)}`)"
+                ><code>examples/{{ answer.program }}</code></a
+              ></dd
+            >
           </template>
         </dl>
       </div>
@@ -67,7 +71,7 @@ const folder = (name: string): string => name.replace('@dsys/', '').split(',')[0
   padding: 0.7rem 1rem 0.8rem;
 }
 
-.which-package a {
+.which-package > span {
   font-family: var(--font-head);
   font-size: 1.35rem;
   font-weight: 600;

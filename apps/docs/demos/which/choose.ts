@@ -12,7 +12,8 @@ export interface Question {
 }
 
 export interface Answer {
-  readonly package: string;
+  /** Names without the scope `@dsys/`. */
+  readonly packages: readonly string[];
   /** The uses that it fits. */
   readonly title: string;
   readonly settings: string;
@@ -83,7 +84,7 @@ export const QUESTIONS: Readonly<Record<string, Question>> = {
 
 export const ANSWERS: Readonly<Record<string, Answer>> = {
   ring: {
-    package: '@dsys/hashring',
+    packages: ['hashring'],
     title: 'caches and shards',
     settings: 'Ring.of(nodes), the same list on every machine',
     experiment: {
@@ -93,14 +94,14 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'hash-ring/shard-a-cache/main.ts',
   },
   sketch: {
-    package: '@dsys/hll, cms, bloom',
+    packages: ['hll', 'cms', 'bloom'],
     title: 'visitors, top lists, “seen before?”',
     settings: 'hll for cardinality, cms for frequencies, bloom for set membership',
     experiment: { text: 'Count a day of visitors in a few kB, and see the error of 1,000 trials.', link: 'demos/hll/' },
     program: 'sketches/unique-visitors.ts',
   },
   ledger: {
-    package: '@dsys/pbft',
+    packages: ['pbft'],
     title: 'a ledger shared by several organizations',
     settings: '4 replicas to tolerate one Byzantine fault, or 7 for two',
     experiment: {
@@ -110,7 +111,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'services/shared-ledger/main.ts',
   },
   leader: {
-    package: '@dsys/kv',
+    packages: ['kv'],
     title: 'leader election',
     settings: 'openKv() on 3 machines, and elect()',
     experiment: {
@@ -119,7 +120,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     },
   },
   lock: {
-    package: '@dsys/kv',
+    packages: ['kv'],
     title: 'distributed locks',
     settings: 'openKv() on 3 machines, and withLock(); the resource checks the fencing token',
     experiment: {
@@ -128,7 +129,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     },
   },
   job: {
-    package: '@dsys/kv',
+    packages: ['kv'],
     title: 'scheduled jobs',
     settings: 'openKv() on 3 machines, and every(), which runs each tick on at most one instance',
     experiment: {
@@ -137,7 +138,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     },
   },
   distribute: {
-    package: '@dsys/kv',
+    packages: ['kv'],
     title: 'sharing work among instances',
     settings: 'openKv() on 3 machines, and distribute(), which gives each item at most one worker',
     experiment: {
@@ -147,7 +148,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'hash-ring/rooms/main.ts',
   },
   discovery: {
-    package: '@dsys/kv',
+    packages: ['kv'],
     title: 'service discovery',
     settings: 'openKv() on 3 machines, register() in each instance, and discover() in its clients',
     experiment: {
@@ -156,7 +157,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     },
   },
   once: {
-    package: '@dsys/paxos',
+    packages: ['paxos'],
     title: 'one permanent decision, such as the outcome of a transaction',
     settings: 'PaxosNode with 3 acceptors, each with a disk',
     experiment: {
@@ -166,7 +167,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'advanced/agree-once/main.ts',
   },
   log: {
-    package: '@dsys/raft',
+    packages: ['raft'],
     title: 'balances, orders, any state machine',
     settings: 'replicate() on 3 machines, which applies each command exactly once',
     experiment: {
@@ -176,7 +177,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'services/bank-balance.ts',
   },
   register: {
-    package: '@dsys/paxos',
+    packages: ['paxos'],
     title: 'settings and flags that must never be stale',
     settings: 'CasRegister on 3 machines, and compareAndSet if the new value depends on the old one',
     experiment: {
@@ -186,7 +187,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'advanced/feature-flags/main.ts',
   },
   siblings: {
-    package: '@dsys/quorum',
+    packages: ['quorum'],
     title: 'profiles, drafts, sessions',
     settings: '{ r: 1 } and { w: 1 }; pass each read’s context to the next write',
     experiment: {
@@ -196,7 +197,7 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'key-value/profile.ts',
   },
   merging: {
-    package: '@dsys/quorum',
+    packages: ['quorum'],
     title: 'carts, likes, task lists',
     settings: "prefixes: { 'cart/': 'set' }, or counter, or map; and { w: 1 }",
     experiment: {
@@ -206,6 +207,10 @@ export const ANSWERS: Readonly<Record<string, Answer>> = {
     program: 'key-value/shopping-cart.ts',
   },
 };
+
+/** Returns the page of the example that a program belongs to, from the root of the site. */
+export const examplePageOf = (program: string): string =>
+  `examples/${program.split('/')[1]!.replace(/\.ts$/, '')}.html`;
 
 export type Picks = Readonly<Record<string, string>>;
 

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { textOfFile } from '../file-text.ts';
+import { textOfFile } from '../../../demos/kit/file-text.ts';
 import {
   type CheckEvent,
   type CheckRequest,
@@ -78,8 +78,12 @@ function readOptions(args: string[]): Options {
 
   // npm runs scripts in the root of the checkout, and passes the user's folder in INIT_CWD.
   const path = resolve(process.env['INIT_CWD'] ?? '', file);
+  return { file, code: textOfFile(path, readBytes(path)), stages, isJson: values.json === true };
+}
+
+function readBytes(path: string): Uint8Array {
   try {
-    return { file, code: textOfFile(readFileSync(path)), stages, isJson: values.json === true };
+    return readFileSync(path);
   } catch (error) {
     throw new RangeError(`Cannot read ${path} (${(error as NodeJS.ErrnoException).code}).`);
   }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Saves the reader's code as a file, or replaces it with a file or with our solution to the previous stage. */
 import { ref } from 'vue';
-import { textOfFile } from '../file-text.ts';
+import { readText } from '../../../demos/kit/file-text.ts';
 import type { Stage } from '../model.ts';
 
 const props = defineProps<{ stage: Stage; code: string; canRestore: boolean }>();
@@ -33,9 +33,7 @@ async function loadFile(): Promise<void> {
   if (file === undefined) return;
   await replaceWith(file.name, async () => {
     if (file.size > MAX_FILE_BYTES) throw new RangeError(`it is larger than ${MAX_FILE_BYTES / 1_000} kB.`);
-    const text = textOfFile(new Uint8Array(await file.arrayBuffer()));
-    if (text.includes('\0')) throw new RangeError('it is not a text file.');
-    return text;
+    return readText(file);
   });
   // Choosing the same file again must load it again.
   input.value!.value = '';
