@@ -55,6 +55,12 @@ describe('a counterexample', () => {
     expect(copies[0]).toMatchObject({ isStuck: true, states: [{ text: '1' }, { text: '1' }] });
   });
 
+  test('of a value that nobody wrote has no row that stops at the initial state', () => {
+    const { bars, copies } = drawn([...stale.slice(0, 3), event(2, 'ok', 'read', 99)], register);
+    expect(bars.map(({ tone }) => tone)).toEqual(['aside', 'refused']);
+    expect(copies).toEqual([]);
+  });
+
   test('is summarized with the state and the result that contradicts it', () => {
     const { verdict } = pictured(stale, register);
     expect(

@@ -78,10 +78,10 @@ function save(): void {
         <label class="kit-button check-file"><input type="file" @change="onFile" /><span>Choose a file</span></label>
         <button v-if="drawn" type="button" class="kit-button" @click="save">Save this one as ndjson</button>
         <CopyButton v-if="drawn" :text="() => ndjsonOf(drawn!)" label="Copy this one as ndjson" />
+        <span class="check-unchecked" role="status">{{
+          isUnchecked ? 'The verdict above is not about this text. Press “Check it”.' : ''
+        }}</span>
       </p>
-      <p class="check-unchecked" role="status">{{
-        isUnchecked ? 'The verdict above is not about this text. Press “Check it”.' : ''
-      }}</p>
     </div>
   </section>
 </template>

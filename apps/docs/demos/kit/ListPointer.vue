@@ -7,7 +7,7 @@ defineProps<{ ownKeys: InstanceType<typeof OwnKeys> | undefined; sketch: string 
 
 <template>
   <p v-if="ownKeys?.hasList" class="kit-list-pointer">
-    Your list is not in this {{ sketch }}. It has its own, further down.
+    Your list is not in this {{ sketch }}, but in a separate one further down.
     <button type="button" class="kit-button small" @click="ownKeys.show()">Go to your own keys</button>
   </p>
 </template>

@@ -24,7 +24,7 @@ async function replaceWith(name: string, read: () => Promise<string>): Promise<v
     emit('replace', await read());
     status.value = `The editor now has ${name}.`;
   } catch (error) {
-    status.value = `Could not load ${name}: ${(error as Error).message}`;
+    status.value = `The code is unchanged. ${(error as Error).message}`;
   }
 }
 
@@ -32,7 +32,7 @@ async function loadFile(): Promise<void> {
   const file = input.value!.files?.[0];
   if (file === undefined) return;
   await replaceWith(file.name, async () => {
-    if (file.size > MAX_FILE_BYTES) throw new RangeError(`it is larger than ${MAX_FILE_BYTES / 1_000} kB.`);
+    if (file.size > MAX_FILE_BYTES) throw new RangeError(`${file.name} is larger than ${MAX_FILE_BYTES / 1_000} kB.`);
     return readText(file);
   });
   // Choosing the same file again must load it again.
