@@ -103,8 +103,8 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await expect.poll(() => page.url()).toBe(link);
     const said = await sentence(page);
     const other = await openPage(site);
-    await other.page.goto(link);
-    await expect.poll(() => textOf(other.page, '.kit-sentence')).toBe(said);
+    await visit(other.page, link);
+    expect(await sentence(other.page)).toBe(said);
     await other.close();
     await close();
   });
