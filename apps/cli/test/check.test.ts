@@ -107,7 +107,9 @@ describe('dsys check', () => {
     expect(html).not.toMatch(/https?:|<link|src=/);
     expect(html.match(/<svg/g)).toHaveLength(2);
     expect(html).toContain('takes effect as number 2');
-    expect(html).toContain('After “put 1” (line 1), the state of x is 1. The result of “get → null” of process 2 (line 4) contradicts');
+    expect(html).toContain(
+      'After “put 1” (line 1), the state of x is 1. The result of “get → null” of process 2 (line 4) contradicts',
+    );
   });
 
   testWith([POSIX], '--html escapes markup in a file name', async () => {

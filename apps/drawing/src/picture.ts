@@ -57,8 +57,9 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
 function ordersOf(verdict: Verdict | null): readonly (readonly [string, readonly Operation[]])[] {
   if (verdict?.verdict === 'ok') return [...verdict.order].sort(([a], [b]) => (a < b ? -1 : 1));
   // A row without steps would seem to blame the initial state, although the witness may omit earlier writes.
-  if (verdict?.verdict === 'illegal' && verdict.witness.prefix.length > 0)
+  if (verdict?.verdict === 'illegal' && verdict.witness.prefix.length > 0) {
     return [[verdict.witness.key, verdict.witness.prefix]];
+  }
   return [];
 }
 
