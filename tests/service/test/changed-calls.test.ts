@@ -76,6 +76,15 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(await s.counts()).toEqual([30]);
   });
 
+  test.each([[['n1']], [IDS]])('an edit that a state check covers also needs the option only once: %s', async (ids) => {
+    const s = await afterCall(ids);
+    await s.run(s.member('n1').checkState());
+    await s.restartAll({ ...EDITED, ...ALLOWED });
+    await s.run(s.member('n1').call.add(10));
+    await s.restartAll(EDITED);
+    expect(await s.counts()).toEqual(ids.map(() => 30));
+  });
+
   test('members with a command that is not deterministic start with allowReplayMismatch, and are then repaired', async () => {
     let outside = 0;
     // A command's first calls are correct, so that only the replay can notice.

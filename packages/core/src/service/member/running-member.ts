@@ -7,6 +7,7 @@ import { type SplitDetector, splitDetectorOf, splitWarnings } from '../cluster/s
 import { Repair } from '../divergence/repair.ts';
 import { configuredMembers, type ServiceNode } from '../protocol.ts';
 import { Rollout } from '../releases/rollout.ts';
+import { checkAcceptedState } from './accepted-state.ts';
 import { CatchUp, type CatchUpHost } from './catch-up.ts';
 import { clockWarnings } from './clock-reset.ts';
 import { runFailover } from './failover.ts';
@@ -92,6 +93,7 @@ export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host
     catchUp,
     // The parts below start once the member has caught up. Only the checks start earlier, if it needs a repair for that.
     ...checks,
+    { start: () => (replay.hasAcceptedState ? checkAcceptedState(replica, stateCheck.reportTimeoutMs) : undefined) },
     rollout && { start: () => rollout.finishStart(catchUp.isCreating) },
     heap.isEnabled && heap,
     levels,
