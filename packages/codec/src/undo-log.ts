@@ -34,7 +34,8 @@ const float = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8));
 /** @internal */
 export class UndoLog implements SketchSavepoint {
   private readonly sketch: { toBytes(): Uint8Array };
-  private onEnd: (() => void) | null;
+  private onEnd: ((next: UndoLog | null) => void) | null;
+  private next: UndoLog | null = null;
   /** Three items per entry, oldest first: an object, a key and its old value, or null, null and a function. */
   private readonly entries: unknown[] = [];
   private copies: WeakSet<object> | null = null;
@@ -44,11 +45,13 @@ export class UndoLog implements SketchSavepoint {
   private showsBytes = false;
 
   /**
-   * @param open - The sketch's current log, which must be null.
-   * @param onEnd - Makes the sketch forget this log.
+   * @param open - The sketch's current log, which must be null or a lock.
+   * @param onEnd - Makes the sketch replace this log with the next one.
    */
-  constructor(sketch: { toBytes(): Uint8Array }, open: UndoLog | null, onEnd: () => void) {
-    if (open !== null) throw new TypeError('This sketch already has a savepoint. Commit it or roll it back first.');
+  constructor(sketch: { toBytes(): Uint8Array }, open: UndoLog | null, onEnd: (next: UndoLog | null) => void) {
+    if (open !== null && open !== lock) {
+      throw new TypeError('This sketch already has a savepoint. Commit it or roll it back first.');
+    }
     this.sketch = sketch;
     this.onEnd = onEnd;
   }
@@ -96,6 +99,9 @@ export class UndoLog implements SketchSavepoint {
     return copy;
   }
 
+  /** Call it before a write that precedes its call's note. It throws if the sketch is locked, as the notes do. */
+  checkUnlocked(): void {}
+
   /** Notes that a key is written, by the two halves of its hash. A negative `count` stands for a removal. */
   noteKey(low: number, high: number, count = 1): void {
     this.mix(low);
@@ -131,8 +137,13 @@ export class UndoLog implements SketchSavepoint {
     }
   }
 
+  /** Makes the sketch refuse writes from the end of this savepoint until the next one. A service calls it by this name. */
+  lockAtEnd(): void {
+    this.next = lock ??= new Lock({ toBytes: () => new Uint8Array() }, null, () => undefined);
+  }
+
   commit(): void {
-    this.onEnd?.();
+    this.onEnd?.(this.next);
     this.onEnd = null;
   }
 
@@ -174,4 +185,25 @@ export class UndoLog implements SketchSavepoint {
     const sum = ((this.digest ?? 1) + Math.imul(word, 0x85ebca77)) | 0;
     this.digest = Math.imul((sum << 13) | (sum >>> 19), 0x9e3779b1);
   }
+}
+
+/** The log of all sketches that a service holds between calls. It refuses every call that writes, and saves nothing. */
+class Lock extends UndoLog {
+  override checkUnlocked = refuseWrite;
+  override noteKey = refuseWrite;
+  override noteKeys = refuseWrite;
+  override noteCall = refuseWrite;
+  override noteMerge = refuseWrite;
+  override save(): void {}
+  override onRollBack(): void {}
+  override isCopy = (): boolean => true;
+  override handOut = <T>(array: T): T => array;
+}
+
+let lock: Lock | undefined;
+
+function refuseWrite(): never {
+  throw new TypeError(
+    "This sketch is part of a service's state, and the call that read it has ended. Change it through the state that a command receives.",
+  );
 }

@@ -84,6 +84,27 @@ describe.each(named)('%s', (name, kind) => {
     }
   });
 
+  test.each(SEEDS)('between the calls of a service, its methods read it, but cannot change it (seed %i)', (seed) => {
+    const replay = `DSYS_SEED=${seed} DSYS_SEEDS=1 npx vitest run test/sketch-savepoints.test.ts -t ${name}`;
+    const random = seededRandom(seed);
+    const variant = seed % 4;
+    const [sketch, twin] = [0, 1].map(() => kind.create(variant, seededRandom(seed)));
+    const methods = kind.writes.filter((write) => !/flip|transfer/.test(String(write)));
+
+    for (let round = 0; round < ROUNDS; round++) {
+      const other = otherSketch(kind, variant, random);
+      const [commandSeed, querySeed] = [below(random, 2 ** 32), below(random, 2 ** 32)];
+      const command = sketch.beginSavepoint();
+      command.lockAtEnd();
+      expect(run(calls, sketch, other, commandSeed), replay).toBe(run(calls, twin, other, commandSeed));
+      command.commit();
+
+      if (methods.length > 0) run(methods, sketch, other, below(random, 2 ** 32));
+      expect(hex(sketch), replay).toBe(hex(twin));
+      expect(run(kind.reads, sketch, other, querySeed), replay).toBe(run(kind.reads, twin, other, querySeed));
+    }
+  });
+
   test('different writes show different changes', () => {
     const shown = [1, 2, 3, 4, 5, 6].map((seed) => {
       const sketch = kind.create(0, seededRandom(1));
@@ -173,6 +194,7 @@ test('in a service, a failed command and a query leave every sketch unchanged, a
   const clock = new ManualClock(1_000_000);
   const { run } = virtualTime(clock, []);
   const sketches = create();
+  let kept: object[] = [];
   const cluster = await run(
     testCluster({
       clock,
@@ -180,6 +202,8 @@ test('in a service, a failed command and a query leave every sketch unchanged, a
       state: { sketches, shared: [...sketches] },
       commands: {
         write: (state, seed) => write(state.sketches, seed),
+        keep: (state) => void (kept = [...state.sketches]),
+        writeKept: () => write(kept, 5),
         fail(state) {
           write(state.sketches, 2);
           write(state.shared, 3);
@@ -198,6 +222,10 @@ test('in a service, a failed command and a query leave every sketch unchanged, a
   await run(db.call.write(1));
   await expect(run(db.call.fail())).rejects.toThrow('refused');
   await run(db.query.write());
+
+  await run(db.call.keep());
+  await expect(run(db.call.writeKept())).rejects.toThrow('the call that read it has ended');
+  expect(() => write(kept, 6)).toThrow('the call that read it has ended');
 
   const twins = create();
   write(twins, 1);

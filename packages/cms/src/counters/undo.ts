@@ -5,6 +5,7 @@ import type { addPlain, Table } from './table.ts';
 
 /** Saves the whole table. Its `cells` are a new array afterward. */
 export function saveTable(log: UndoLog, table: Table): void {
+  log.checkUnlocked();
   if (log.isCopy(table.cells)) return;
 
   log.save(table, 'total');
