@@ -12,12 +12,18 @@ export interface NodeProcess {
 
 type MaybeNode = { readonly process?: NodeProcess };
 
-/** Returns `process`, or undefined in a browser. A bundler may define one that lacks any member. */
+/**
+ * Returns `process`, or undefined in a browser. A bundler may define one that lacks any member.
+ *
+ * @internal
+ */
 export const nodeProcess = (): NodeProcess | undefined => (globalThis as MaybeNode).process;
 
 /**
  * Returns a module of Node.js, or undefined if the runtime lacks it. Unlike an import, this is ignored by bundlers.
  * `Module` describes the part that the caller uses.
+ *
+ * @internal
  */
 export const builtinModule = <Module = Record<string, unknown>>(name: string): Module | undefined =>
   (globalThis as MaybeNode).process?.getBuiltinModule?.(name) as Module | undefined;
