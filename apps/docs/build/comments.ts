@@ -87,8 +87,8 @@ function htmlList(markdown: string): string {
 }
 
 function tableCell(markdown: string): string {
+  if (markdown.includes('```')) throw new Error(`A table cell cannot hold a code block; use @example in: ${markdown}`);
   return markdown
-    .replace(/```.*\n([\s\S]*?)\n```/g, '`$1`')
     .replace(/(?:^- .*(?:\n +\S.*)*\n?)+/gm, htmlList)
     .replace(/\s+/g, ' ')
     .replace(/(?<!\\)\|/g, '\\|')

@@ -27,7 +27,7 @@ export function codeSpan(
 ): string {
   // Markdown also interprets these characters between HTML tags.
   const html = linked(context, typesUsedBy(owner, typeArguments), code).replace(
-    /[{*_`\\]/g,
+    /[{[*_`\\]/g,
     (char) => `&#${char.charCodeAt(0)};`,
   );
   return `<code class="declaration">${html}</code>`;
@@ -35,8 +35,7 @@ export function codeSpan(
 
 function linked(context: MarkdownThemeContext, used: Iterable<Reflection>, code: string): string {
   const types = new Map([...used].map((type) => [distinctNameOf(type), type]));
-  // typedoc-vitepress-theme would take `[iterator](…)` for a link.
-  const escaped = code.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('[', '&#91;');
+  const escaped = code.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
   return escaped.replace(/"[^"]*"|(?:\blean\.)?[\w$]+/g, (word) => {
     if (word.startsWith('"')) return `<span>${word}</span>`;
     const type = types.get(word);

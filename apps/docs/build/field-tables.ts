@@ -1,7 +1,7 @@
 /** Renders the fields of options, results and other data types as tables, with one row per field. */
 import { Comment, ReflectionType, type SomeType, TypeParameterReflection, UnionType } from 'typedoc';
 import type { MarkdownThemeContext } from 'typedoc-plugin-markdown';
-import { blocks, descriptionOf, fieldNotes, table } from './comments.ts';
+import { blocks, descriptionOf, fieldNotes, table, tagText } from './comments.ts';
 import { codeSpan } from './declarations.ts';
 import { type Field, instantiated, type TypeArguments } from './fields.ts';
 import { commentOf } from './symbols.ts';
@@ -23,7 +23,11 @@ export class FieldTables {
   /** Returns a table for the section with this anchor. Required options come first, and have the label `required`. */
   render(kind: 'Option' | 'Field', fields: readonly Field[], anchor: string, required = 'required'): string {
     const sorted = kind === 'Option' ? fields.toSorted((a, b) => rankOf(a) - rankOf(b)) : fields;
-    const all = sorted.map((field) => ({ name: field.property.name, row: this.row(kind, field, required) }));
+    const all = sorted.map((field) => ({
+      name: field.property.name,
+      row: this.row(kind, field, required),
+      example: tagText(this.context, commentOf(field.property), '@example'),
+    }));
     const sectionOf = ({ row }: { row: string[] }): string | undefined => this.shown.get(row.join());
     const references: string[] = [];
     let rest = all;
@@ -33,20 +37,40 @@ export class FieldTables {
       references.push(`As described [above](#${section}): ${repeated.map(({ name }) => `\`${name}\``).join(', ')}.`);
       rest = rest.filter((field) => !repeated.includes(field));
     }
-    const rows = rest.map((field) => (sectionOf(field) === undefined ? this.withAnchor(kind, field) : field.row));
+
+    const rows: string[][] = [];
+    const examples: string[] = [];
+    for (const field of rest) {
+      const { name, example } = field;
+      let [title, type, description] = field.row;
+      if (sectionOf(field) === undefined) title += `<span id="${this.newAnchor(kind, name)}"></span>`;
+
+      // A cell cannot hold a code block, so a field's example follows the table.
+      if (example) {
+        const id = this.newAnchor('example', name);
+        description += ` See the [example](#${id}).`;
+        examples.push(`<strong id="${id}">Example of \`${name}\`:</strong>`, example);
+      }
+      rows.push([title, type, description]);
+    }
+
     for (const field of rest) this.shown.set(field.row.join(), sectionOf(field) ?? anchor);
-    return blocks(table('field-table', [kind, 'Type', 'Description'], rows), ...references);
+    return blocks(table('field-table', [kind, 'Type', 'Description'], rows), ...references, ...examples);
   }
 
-  /** Gives a row an anchor such as `option-timeoutms`, so that it has a URL and a search result. */
-  private withAnchor(kind: 'Option' | 'Field', { name, row }: { name: string; row: string[] }): string[] {
-    const anchor = `${kind}-${name.replace(/\W/g, '')}`.toLowerCase();
+  /** Returns an unused anchor such as `option-timeoutms`, which gives a row a URL and a search result. */
+  private newAnchor(prefix: string, name: string): string {
+    const anchor = `${prefix}-${name.replace(/\W/g, '')}`.toLowerCase();
     const uses = this.anchorUses.get(anchor) ?? 0;
     this.anchorUses.set(anchor, uses + 1);
-    return row.with(0, `${row[0]}<span id="${uses === 0 ? anchor : `${anchor}-${uses}`}"></span>`);
+    return uses === 0 ? anchor : `${anchor}-${uses}`;
   }
 
-  private row(kind: 'Option' | 'Field', field: Field, required: string): string[] {
+  private row(
+    kind: 'Option' | 'Field',
+    field: Field,
+    required: string,
+  ): [title: string, type: string, description: string] {
     const { property, isRequired, typeArguments } = field;
     const { context } = this;
     const { name, type = property.getSignature?.type ?? new ReflectionType(property) } = property;
@@ -59,7 +83,7 @@ export class FieldTables {
         ? `\`${name}\`${requirement && ` <small>${requirement}</small>`}`
         : `\`${name}${isRequired ? '' : '?'}\``;
     // A required option can inherit the comment of an optional one.
-    const hidden = requirement ? ['@defaultValue'] : [];
+    const hidden = requirement ? ['@example', '@defaultValue'] : ['@example'];
     const description = [descriptionOf(context, commentOf(property), hidden), ...fieldNotes(context, type)];
     return [
       title,

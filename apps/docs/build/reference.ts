@@ -61,11 +61,7 @@ const sitePlugins: OptionsReader = {
   supportsPackages: false,
   read(options) {
     const require = createRequire(import.meta.url);
-    options.setValue('plugin', [
-      require.resolve('typedoc-plugin-markdown'),
-      require.resolve('typedoc-vitepress-theme'),
-      join(DOCS, 'build/typedoc-plugin.ts'),
-    ]);
+    options.setValue('plugin', [require.resolve('typedoc-plugin-markdown'), join(DOCS, 'build/typedoc-plugin.ts')]);
   },
 };
 
@@ -85,12 +81,12 @@ async function typedoc(packages: readonly string[]): Promise<Application> {
   const pages: Record<string, unknown> = {
     name: 'API reference',
     out: join(DOCS, 'reference'),
-    docsRoot: DOCS,
-    sidebar: { autoConfiguration: false },
+    entryFileName: 'index.md',
     theme: 'reference',
     router: 'reference',
     // Without this, a bare `Map<K, V>` in a comment is read as an HTML tag, and the site does not build.
     sanitizeComments: true,
+    hidePageHeader: true,
     hideBreadcrumbs: true,
     indexFormat: 'table',
     tableColumnSettings: { leftAlignHeaders: true },

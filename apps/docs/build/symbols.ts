@@ -6,6 +6,7 @@ import {
   type Reflection,
   ReflectionKind,
   type SomeType,
+  TypeParameterReflection,
 } from 'typedoc';
 
 /** Returns the declaration behind a re-export, or the export itself. */
@@ -48,7 +49,8 @@ export function typesUsedBy(symbol: Reflection, typeArguments: readonly SomeType
     reflection.traverse((child) => {
       if (!child.kindOf(ReflectionKind.TypeLiteral)) visit(child);
     });
-    for (const each of [type, ...extendedTypes, ...implementedTypes]) each?.visit(visitor);
+    const fallback = reflection instanceof TypeParameterReflection ? reflection.default : undefined;
+    for (const each of [type, fallback, ...extendedTypes, ...implementedTypes]) each?.visit(visitor);
   }
   visit(symbol);
   for (const type of typeArguments) type.visit(visitor);

@@ -21,23 +21,27 @@ import {
 } from 'typedoc';
 import { withoutDeclarations } from './ambient-declarations.ts';
 import { entryFiles, importNames, useExportsAsEntryPoints } from './entry-points.ts';
+import { linkThrownErrors } from './error-links.ts';
+import { keepReadonlyTuples } from './readonly-tuples.ts';
 import { targetOf } from './symbols.ts';
 
 export function adaptModel(app: Application): void {
   useExportsAsEntryPoints(app);
+  keepReadonlyTuples(app);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, useModuleComments);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideUnneeded);
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, hideTypeChecks);
   app.on(Application.EVENT_PROJECT_REVIVE, nameModulesByImport, 1000);
   app.on(Application.EVENT_PROJECT_REVIVE, hideDeclarations);
   app.on(Application.EVENT_PROJECT_REVIVE, linkToOwnMembers);
+  app.on(Application.EVENT_PROJECT_REVIVE, linkThrownErrors);
 }
 
 /** An inherited comment links to members of the base class, such as the lean `Ring`. The subclass shows them too. */
 function linkToOwnMembers(project: ProjectReflection): void {
   for (const subclass of project.getReflectionsByKind(ReflectionKind.Class) as DeclarationReflection[]) {
     const members = subclass.children ?? [];
-    const inherited = members.filter((member) => member.inheritedFrom);
+    const inherited = members.filter((member) => member.inheritedFrom ?? member.overwrites);
     const bases = basesOf(subclass);
 
     for (const part of inherited.flatMap(commentPartsOf)) {

@@ -1,6 +1,7 @@
 /**
  * Gives each symbol one address, however many entry points export it. Classes, functions, constants and interfaces with
- * methods have a page. A data type is a section of the only page that uses it, or else of its entry point's `types.md`.
+ * methods have a page. A data type is a section of the only page that uses it, or of the page that it is named after, or
+ * else of its entry point's `types.md`.
  */
 import { posix } from 'node:path';
 import {
@@ -72,15 +73,26 @@ export class ReferenceRouter extends MemberRouter {
 
   private placeTypes(types: readonly DeclarationReflection[], pages: readonly DeclarationReflection[]): void {
     const users = this.usersOfTypes(pages);
+    const owners = new Map(types.map((type) => [type, ownerOf(type, users.get(type) ?? [])]));
+
+    // What a shared type uses is shared too. The loop also visits the types that it adds.
+    const shared = new Set(types.filter((type) => owners.get(type) === undefined));
+    for (const type of shared) {
+      for (const used of typesUsedBy(type)) {
+        const [shown = used] = this.exportsOf(used);
+        const owner = owners.get(shown);
+        if (owner && !isNamedAfter(shown, owner)) shared.add(shown);
+      }
+    }
+
     for (const type of types.toSorted((a, b) => a.name.localeCompare(b.name, 'en'))) {
-      const [user, ...others] = users.get(type) ?? [];
-      const page = user && others.length === 0 ? user : this.sharedTypesPage(type.parent!);
+      const page = shared.has(type) ? this.sharedTypesPage(type.parent!) : owners.get(type)!;
       this.sections.set(page, [...this.typesOn(page), type]);
       this.fullUrls.set(type, `${this.getFullUrl(page)}#type-${slug(type.name)}`);
     }
   }
 
-  /** Returns the pages of its entry point that use each data type, directly or through other data types. */
+  /** Returns the pages that use each data type, directly or through other data types. */
   private usersOfTypes(pages: readonly DeclarationReflection[]): Map<Reflection, DeclarationReflection[]> {
     const users = new Map<Reflection, DeclarationReflection[]>();
     for (const page of pages) {
@@ -90,7 +102,7 @@ export class ReferenceRouter extends MemberRouter {
         users.set(symbol, [...(users.get(symbol) ?? []), page]);
         for (const type of typesUsedBy(symbol)) {
           const [shown = type] = this.exportsOf(type);
-          if (shown.parent === page.parent && isDataType(shown)) reached.add(shown);
+          if (isDataType(shown)) reached.add(shown);
         }
       }
     }
@@ -128,6 +140,20 @@ export class ReferenceRouter extends MemberRouter {
   private fileOf(symbol: DeclarationReflection): string {
     return `${folderOf(symbol.parent!)}/${this.directories.get(declarationOf(symbol).kind)}/${symbol.name}.md`;
   }
+}
+
+/**
+ * Returns the page that a data type belongs to, given all pages that use it. If pages of other entry points link to the
+ * type, their readers must not land on an unrelated symbol, so only a name such as `RingOptions` keeps it with `Ring`.
+ */
+function ownerOf(type: DeclarationReflection, users: readonly DeclarationReflection[]): Reflection | undefined {
+  const [user, ...others] = users.filter(({ parent }) => parent === type.parent);
+  if (user === undefined || others.length > 0) return undefined;
+  return users.length === 1 || isNamedAfter(type, user) ? user : undefined;
+}
+
+function isNamedAfter(type: Reflection, page: Reflection): boolean {
+  return type.name.toLowerCase().startsWith(page.name.toLowerCase());
 }
 
 /** Identifies a declaration across packages, which TypeDoc converts separately. */

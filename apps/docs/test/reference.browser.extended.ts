@@ -90,6 +90,7 @@ test('every example of the ring and the sketches has a Run button, unless it nee
     .filter((path) => count(path, 'class="language-ts') > count(path, 'class="run-bar"'));
   expect(pages.map((path) => posix.basename(path, '.html')).sort()).toEqual([
     'NpmBloomFilter',
+    'Pool',
     'RingDialect',
     'findParquetBloomFilters',
     'openPool',

@@ -4,6 +4,7 @@ export { Bundles } from './bundles.ts';
 export { Authority, type CertificateOptions, type Credentials, certify } from './certificates.ts';
 export { backupOf, inChunks } from './chunks.ts';
 export { type DiskFault, FaultyDisk } from './disk.ts';
+export { openFirefox } from './firefox.ts';
 export { APISERVER, type ApiServer, startApiServer } from './kubernetes.ts';
 export { type FileSystemKind, LoopDisk, MKFS, MOUNTS } from './loop-disk.ts';
 export { HERE, type Node, OTHER_NODES } from './nodes.ts';

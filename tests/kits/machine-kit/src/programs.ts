@@ -27,6 +27,7 @@ export const POSIX: Program = { name: 'POSIX system', path: process.platform ===
 export const CHROMIUM: Program =
   ['chromium', 'chromium-browser', 'google-chrome'].map((name) => command(name, 'chromium')).find(({ path }) => path) ??
   command('chromium', 'chromium');
+export const FIREFOX: Program = command('firefox-esr', 'firefox-esr');
 export const JAVA: Program = command('java', 'default-jre-headless');
 export const JAVAC: Program = command('javac', 'default-jdk-headless');
 export const GUAVA: Program = file('guava.jar', 'libguava-java', '/usr/share/java/guava.jar');
