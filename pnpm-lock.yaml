@@ -482,6 +482,9 @@ importers:
       '@dsys/machine-kit':
         specifier: workspace:^
         version: link:../../tests/kits/machine-kit
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0(@noble/hashes@2.5.1)
       '@fontsource-variable/source-code-pro':
         specifier: 'catalog:'
         version: 5.3.2
