@@ -137,7 +137,8 @@ export class Repairs<State> {
     const { index, states = [] } = await routes.compare(options);
     const shown = states.filter(({ id, checksum }) => checksum && this.faultOn(id) !== undefined).map(({ id }) => id);
     // Without a majority, a member that needs a snapshot gets one only during the repair, and cannot report before.
-    const mayWait = !member.isUndecided && shown.length + this.refusals.size < states.length;
+    const isUndecided = member.running!.replica.quarantine.isIn('undecided');
+    const mayWait = !isUndecided && shown.length + this.refusals.size < states.length;
     if (shown.length === 0 || mayWait) return;
 
     const correct = shown.filter((id) => this.faultOn(id) === '');
@@ -145,7 +146,7 @@ export class Repairs<State> {
     const edited = shown.filter((id) => !this.faultOn(id)!.includes('migration'));
     const from = pick(random, correct.length === 0 || chance(random, MISTAKE_SHARE) ? edited : correct);
     this.choices.set(index!, this.faultOn(from)!);
-    if (this.members.get(from)!.isExcluded) checks.covered(REPAIR_CASES.excludedDonor);
+    if (this.members.get(from)!.running?.replica.quarantine.isExcluded) checks.covered(REPAIR_CASES.excludedDonor);
 
     const { outcome } = await routes.startRepair(from, index!, options);
     if (outcome !== 'started' || !chance(random, CANCEL_SHARE)) return;
