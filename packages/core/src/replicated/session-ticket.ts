@@ -7,15 +7,16 @@
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Registry } from './registry.ts';
 
 export const TICKET_BYTES = 16;
 export const NO_TICKET: Uint8Array = new Uint8Array(0);
 
+const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
+
 export const ticketFor = ({ sessionKey }: Registry, session: number): Uint8Array =>
-  hmac(sha256, utf8ToBytes(sessionKey), utf8ToBytes(`${session}`)).subarray(0, TICKET_BYTES);
+  hmac(sha256, utf8(sessionKey), utf8(`${session}`)).subarray(0, TICKET_BYTES);
 
 /** Compares digests, so that the time taken does not reveal how much of a guess was right. */
 export const isTicketFor = (registry: Registry, session: number, ticket: Uint8Array): boolean =>
-  bytesToHex(sha256(ticket)) === bytesToHex(sha256(ticketFor(registry, session)));
+  sha256(ticket).toHex() === sha256(ticketFor(registry, session)).toHex();

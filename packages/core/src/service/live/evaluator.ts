@@ -6,7 +6,6 @@
  * a fifth of the member's time: more or slower queries delay their own results, not the log.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { bindContext } from '../../driver/requests/async-context.ts';
 import type { Clock } from '../../driver/time/clock.ts';
 import { onAbort, pause } from '../deadline.ts';
@@ -34,7 +33,7 @@ const MIN_PAUSE_MS = 5;
 const MAX_PAUSE_MS = 1_000;
 const PAUSE_PER_MS_OF_WORK = 4;
 
-const digestOf = (bytes: Uint8Array): string => bytesToHex(sha256(bytes).subarray(0, 16));
+const digestOf = (bytes: Uint8Array): string => sha256(bytes).subarray(0, 16).toHex();
 
 export class LiveEvaluator {
   private readonly clock: Clock;

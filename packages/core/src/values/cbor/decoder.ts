@@ -5,7 +5,6 @@
  * read, so an item that a chunk cuts off is read again later. A container exists before its contents, which allows cycles.
  */
 import { joinBytes } from '@dsys/codec';
-import { bytesToHex } from '@noble/hashes/utils.js';
 import { isTemporalClass, temporalFrom } from '../temporal.ts';
 import { BASIC_FORMAT, type ValueFormat } from '../value-format.ts';
 import { MAJOR, TAG, TYPE_PREFIX } from './format.ts';
@@ -146,7 +145,7 @@ export class Decoder {
       }
       case TAG.positive:
       case TAG.negative: {
-        const magnitude = BigInt(`0x0${bytesToHex(reader.expect<Uint8Array>('bytes'))}`);
+        const magnitude = BigInt(`0x0${reader.expect<Uint8Array>('bytes').toHex()}`);
         return tag === TAG.positive ? magnitude : -1n - magnitude;
       }
       case TAG.set:
