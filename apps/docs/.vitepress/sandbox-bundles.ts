@@ -75,7 +75,8 @@ function bundleAll() {
     ...readdirSync(packages).map((name) => bundle(name, inputOf(browserEntries(join(packages, name))))),
     bundle('worker', { entryPoints: [join(DOCS, 'runner/worker/start.ts')], format: 'iife' }),
     bundle('program', inputOf({ main: join(DOCS, 'runner/worker/program.ts') })),
-    bundle('course', inputOf({ main: join(DOCS, 'course/worker/main.ts') })),
+    // A failure names the functions that the check has passed in, which bundling may rename to `hash2` or the like.
+    bundle('course', { ...inputOf({ main: join(DOCS, 'course/worker/main.ts') }), keepNames: true }),
     bundle('lab', inputOf({ main: join(DOCS, 'course/lab/worker.ts') })),
     bundle('playground', inputOf({ main: join(DOCS, 'demos/playground/worker/main.ts') })),
   ]);

@@ -3,12 +3,13 @@
  * by itself. It uses the DOM directly, because generated pages have no components.
  *
  * The block's `<code>` always has the current text, which the Copy button reads too. Code from a link is saved only
- * once the reader edits it, so opening a link does not replace the reader's own draft.
+ * once the reader edits it, so opening a link does not replace the reader's own draft. The editor follows the
+ * draft's changes in other tabs, because its next save would otherwise overwrite them.
  */
 import type { EditorView } from '@codemirror/view';
 import { element } from './element.ts';
 import { fragmentOf, hasProgram, type SharedProgram } from './link.ts';
-import { draftKey, isSaved, load, save } from './storage.ts';
+import { draftKey, isSaved, load, onChangeElsewhere, save } from './storage.ts';
 
 const NOT_SAVED =
   'This browser cannot save your code, because its storage is full or disabled. Press Copy link to keep it.';
@@ -48,8 +49,8 @@ export class Editor {
   private readonly editButton: HTMLElement;
   private readonly shareButton = element('button', 'kit-button small', 'Copy link');
   private readonly undoButton = element('button', 'kit-button small', 'Undo reset');
+  private readonly disposal = new AbortController();
   private view: EditorView | null = null;
-  private isDisposed = false;
 
   constructor(options: EditorOptions) {
     this.options = options;
@@ -59,6 +60,7 @@ export class Editor {
     this.editButton.after(this.shareButton);
     this.shareButton.onclick = () => this.share();
 
+    onChangeElsewhere(draftKey(options.id), () => this.followDraft(), this.disposal.signal);
     this.show(this.savedCode);
     if (this.code !== this.original.code) this.setStatus(this.isDraftSaved ? 'This is your saved version.' : NOT_SAVED);
   }
@@ -108,10 +110,16 @@ export class Editor {
 
   /** Restores the block as the page had it, because Vue may reuse its elements. The draft stays saved. */
   dispose(): void {
-    this.isDisposed = true;
+    this.disposal.abort();
     this.close();
     this.shareButton.remove();
     this.undoButton.remove();
+  }
+
+  private followDraft(): void {
+    // A link's code stays, but there may now be a draft to warn about.
+    if (this.isFromLink) this.showFromLink(this.code);
+    else if (this.code !== this.savedCode) this.show(this.savedCode);
   }
 
   private reset(): void {
@@ -188,7 +196,7 @@ export class Editor {
 
   private async open(line = 1): Promise<void> {
     const module = await import('./codemirror.ts').catch(() => null);
-    if (this.isDisposed || this.view !== null) return;
+    if (this.disposal.signal.aborted || this.view !== null) return;
     if (module === null) return this.setStatus('The editor could not be loaded. Reload the page.');
 
     const { bar, onRun } = this.options;

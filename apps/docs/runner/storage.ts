@@ -14,6 +14,13 @@ export function load(key: string): string | null {
   }
 }
 
+/** Calls `listener` whenever another tab may have changed this key, until `signal` aborts. */
+export function onChangeElsewhere(key: string, listener: () => void, signal: AbortSignal): void {
+  addEventListener('storage', (event) => event.key === PREFIX + key && listener(), { signal });
+  // A page gets no events while it is in the back/forward cache.
+  addEventListener('pageshow', (event) => event.persisted && listener(), { signal });
+}
+
 /** Returns whether the result of `load` will survive a reload. */
 export const isSaved = (key: string): boolean => !unsaved.has(key);
 

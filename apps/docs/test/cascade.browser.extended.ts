@@ -30,7 +30,7 @@ describeWith([CHROMIUM], 'cascading failure, in a browser', () => {
     await close();
   });
 
-  test('a solution is no longer called loaded after another action, and its goal stays reached after Reset', async () => {
+  test('a solution is no longer called loaded after another action, and Reset does not reach its goal', async () => {
     const { page, close } = await openPage(site);
     await visitWithoutTime(page, `${site.url}demos/cascade/index.html`);
     await page.locator('.kit-goals summary').first().press('Enter');
@@ -43,7 +43,7 @@ describeWith([CHROMIUM], 'cascading failure, in a browser', () => {
 
     await page.getByRole('button', { name: 'Reset' }).press('Enter');
     expect(await textOf(page, '.kit-event')).toBe('The start');
-    expect(await textOf(page, '.kit-goals li')).toContain('Reached earlier.');
+    expect(await textOf(page, '.kit-goals li')).not.toContain('Reached');
     await close();
   });
 });

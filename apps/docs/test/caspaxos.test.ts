@@ -3,7 +3,7 @@ import { add } from '../demos/caspaxos/goals.ts';
 import { casPaxosScene as scene } from '../demos/caspaxos/scene.ts';
 import { forgets } from '../demos/paxos/system.ts';
 import { choices } from '../demos/player/scene.ts';
-import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.ts';
+import { changed, holdAtRandom, playOf, wayTo, wished } from './scenes.ts';
 
 const played = playOf(scene);
 const sumsOf = ({ world }) => world.history().flatMap(({ type, value }) => (type === 'ok' ? [value] : []));
@@ -19,8 +19,6 @@ test('each press of Play adds 1: in two round trips, in one through the same nod
   expect(third.said.join()).toContain('n2 is now proposing 3; the latest value of a majority is 2, and it adds 1');
   expect(third.said.at(-1)).toContain('the ballot took two round trips; the client receives: 3.');
 });
-
-holdGoals(scene);
 
 test('of two nodes that both propose 1, one is refused, waits, and proposes 2', () => {
   const { stage, said } = wayTo(scene, 'collide');

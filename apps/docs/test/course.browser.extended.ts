@@ -92,6 +92,13 @@ describeWith([CHROMIUM], 'the course in a browser', () => {
     await close();
   });
 
+  test('an exception names the hash function as the exercise does', async () => {
+    const { check, close } = await open('course/consistent-hashing.html');
+    const code = blocksOf('consistent-hashing').solution.replace('return Array', "throw new Error('no'); $&");
+    expect(await check(code)).toContain("pointsOf('cache-1', hash) threw");
+    await close();
+  });
+
   test('a shared solution runs only after a click, and is not saved as the recipient’s work', async () => {
     const author = await open('course/cap.html');
     await author.check(blocksOf('cap').solution);

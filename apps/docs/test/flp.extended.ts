@@ -108,7 +108,7 @@ test('a link that holds anything else is refused, and so is a message that isnâ€
   expect(() => flpDemo.step(over.state, { type: 'deliver', from: 'A', to: 'x' })).toThrow('They have decided');
 });
 
-test('choosing an assumption after the decision does not reach the goal', () => {
+test('choosing an assumption after the decision says that the run is over', () => {
   let { state } = play();
   const actions: Action[] = [];
   while (decisionIn(state.net) === null) {
@@ -116,5 +116,5 @@ test('choosing an assumption after the decision does not reach the goal', () => 
     actions.push({ type: 'deliver', from, to });
     state = flpDemo.step(state, actions.at(-1)!);
   }
-  expect(play(...actions, under('a pause')).reached).toEqual([]);
+  expect(play(...actions, under('a pause')).sentence).toMatch(/^This run is over: they have decided on \w+\./);
 });

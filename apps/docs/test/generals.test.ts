@@ -42,6 +42,16 @@ test.each<[Action[], string]>([
   expect(play(...actions).sentence).toContain(assumption);
 });
 
+test('a split names the generals of each side', () => {
+  const tell = (from: number, to: number): Action => ({ type: 'tell', from, to });
+  expect(play(turn(0), turn(2), turn(3), tell(3, 1), ...decide).sentence).toContain(
+    'Split: general 1 attacks, and general 2 retreats.',
+  );
+  expect(
+    play({ type: 'generals', nodes: 7 }, turn(0), ...[1, 3, 5].map((to) => tell(2, to)), ...decide).sentence,
+  ).toContain('Split: generals 1, 3 and 5 attack, and generals 4 and 6 retreat.');
+});
+
 test('agreement by luck does not reach the goal about signatures', () => {
   expect(play(turn(0), ...decide).reached).not.toContain('sign');
 });

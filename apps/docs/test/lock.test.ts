@@ -63,10 +63,25 @@ test('without a majority, the holder gives up and no process acquires the lock u
   for (const id of ['n1', 'n3']) await cluster.setPaused(id, true);
   await advance(cluster, 10_000);
   expect(cluster.store).toBe('unavailable');
-  expect(captionOf(cluster.events)).toBe('n2 could not renew its lease in time, and gives up the lock.');
+  expect(captionOf(cluster.events)).toBe('n2 gives up the lock: without a majority, the store cannot renew its lease.');
   expect(holdersOf(cluster)).toEqual(['n2']);
   for (const id of ['n1', 'n3']) await cluster.setPaused(id, false);
   await advance(cluster, 10_000);
   expect(holdersOf(cluster)).toHaveLength(2);
   expect(captionsOf(cluster).filter((caption) => caption.split(' ').length > 15)).toEqual([]);
+});
+
+test('the captions say when the store loses its majority, and when it has one again', () => {
+  const events = [
+    { type: 'acquired', id: 'n2', token: 2 },
+    ...['n2', 'n1', 'n3'].map((id) => ({ type: 'paused', id })),
+    ...['n3', 'n1', 'n2'].map((id) => ({ type: 'resumed', id })),
+  ];
+  expect(captionsOf({ events }).slice(2)).toEqual([
+    'n1 is paused too. Without a majority, the store cannot renew or grant the lock.',
+    'n3 is paused too. Without a majority, the store cannot renew or grant the lock.',
+    'n3 resumes, but the store still has no majority.',
+    'n1 resumes, and the store has a majority again.',
+    'n2 resumes.',
+  ]);
 });

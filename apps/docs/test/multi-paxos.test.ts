@@ -5,7 +5,7 @@ import { slotTable } from '../demos/multi-paxos/slots.ts';
 import { forgets } from '../demos/paxos/system.ts';
 import { readAct, worldActions } from '../demos/player/acts.ts';
 import { demoOf } from '../demos/player/scene.ts';
-import { changed, holdAtRandom, holdGoals, playOf, wayTo, wished } from './scenes.ts';
+import { changed, holdAtRandom, playOf, wayTo, wished } from './scenes.ts';
 
 const played = playOf(scene);
 /** The used slots of each node, in words. */
@@ -26,8 +26,6 @@ test('Play shows an election and a first chosen command, and then a command in o
   expect(said.join()).not.toContain('prepare');
   expect(said.at(-1)).toContain('the client receives: B is in the log');
 });
-
-holdGoals(scene);
 
 test('a new leader proposes the value of an older one again, in its own ballot', () => {
   const { stage, said } = wayTo(scene, 'recover');

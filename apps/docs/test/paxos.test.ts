@@ -3,7 +3,7 @@ import { costs } from '../demos/paxos/cost.ts';
 import { paxosScene } from '../demos/paxos/scene.ts';
 import { rulesOf } from '../demos/player/rules.ts';
 import { demoOf } from '../demos/player/scene.ts';
-import { atRandom, holdGoals, playOf } from './scenes.ts';
+import { atRandom, playOf } from './scenes.ts';
 
 const demo = demoOf(paxosScene);
 const rules = rulesOf(paxosScene);
@@ -31,8 +31,6 @@ describe('Play', () => {
     expect(rules.next(stage) ?? rules.begin(stage)).toBeNull();
   });
 });
-
-holdGoals(paxosScene);
 
 test('two values are chosen only if an acceptor loses its state, and the page reports it', () => {
   const { options, actions } = demo.goals.find(({ id }) => id === 'forget').solution();

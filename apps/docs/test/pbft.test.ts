@@ -170,6 +170,12 @@ function convictedBy(code: string): string[] {
   return printed;
 }
 
+test('with one traitor, a single press of Play continues through the view change', () => {
+  const { state, said } = pressPlay(start({ scene: 'one' }));
+  expect(said).toContain('corn and dune check the signatures, and follow bolt into view 1.');
+  expect(ledgersOf(state)).toEqual(['Bob,Ann', 'Bob,Ann', 'Bob,Ann']);
+});
+
 test('a silent primary: the others time out in turn and continue in the next view', () => {
   const { state, said } = pressPlay(start({ scene: 'silent' }));
   expect(ledgersOf(state)).toEqual(['Ann', 'Ann', 'Ann']);
@@ -179,7 +185,7 @@ test('a silent primary: the others time out in turn and continue in the next vie
   expect(rowsOf(state, 'corn').map(({ done }) => done)).toEqual(['prepared', 'committed', 'view 1']);
 });
 
-test('each solution reaches its goal on its last step, and a failed attempt with one traitor is explained', () => {
+test('each solution reaches its goal on its last step', () => {
   for (const { solution, reachedBy, id, scene } of goals) {
     if (solution === undefined) continue;
     const { actions } = solution();
@@ -191,8 +197,6 @@ test('each solution reaches its goal on its last step, and a failed attempt with
     });
     expect(reached.indexOf(true), id).toBe(actions.length - 1);
   }
-  const { state } = pressPlay(start({ scene: 'one' }));
-  expect(new Set(ledgersOf(state))).toEqual(new Set(['Bob']));
 });
 
 test('a link that holds anything else is refused, and so is a message that isn’t there', () => {

@@ -21,6 +21,7 @@ describeWith([CHROMIUM], 'the reader’s progress in a browser', () => {
   test('a goal survives another variant, and a run survives a heading’s anchor and a reload', async () => {
     const { page, close } = await open('demos/paxos/#goal-duel');
     await openParts(page);
+    await page.locator('.kit-history .kit-step').last().press('Enter');
     await page.locator('[name=variant][value=grid]').press('Space');
     await page.getByRole('button', { name: 'Forward' }).press('Enter');
     await page.locator('h2 .header-anchor').first().press('Enter');
@@ -28,6 +29,50 @@ describeWith([CHROMIUM], 'the reader’s progress in a browser', () => {
     await page.reload();
     await page.locator('[data-goal=duel].reached').waitFor({ state: 'attached' });
     expect(await textOf(page, '.kit-event')).toBe('Event 1 of 1');
+    await close();
+  });
+
+  test.each([
+    ['raft', 'figure-8'],
+    ['caspaxos', 'collide'],
+  ])(
+    'in %s, a solution that is shown but not played reaches no goal, also after a reload and Reset',
+    async (demo, id) => {
+      const { page, close } = await open(`demos/${demo}/`);
+      await openParts(page);
+      await page.locator(`[data-goal=${id}] summary`).press('Enter');
+      await page.locator(`[data-goal=${id}] button`).press('Enter');
+      expect(await textOf(page, `[data-goal=${id}]`)).toContain('The solution is loaded');
+      expect(await page.locator(`[data-goal=${id}] button:focus`).count()).toBe(1);
+      expect(await page.locator('.kit-goals .reached').count()).toBe(0);
+
+      await page.waitForURL(/#run=/);
+      await page.reload();
+      await page.getByText(/events are loaded/).waitFor();
+      await page.getByRole('button', { name: 'Reset' }).press('Enter');
+      expect(await page.locator('.kit-goals .reached').count()).toBe(0);
+      await close();
+    },
+  );
+
+  test.each([
+    ['an exercise', 'course/cap.html', '.exercise'],
+    ['the playground', 'demos/playground/', '.code-panel'],
+    ['a code block', 'guide/hash-ring.html', 'div:has(> .run-bar)'],
+  ])('typing in a second tab does not erase the code of %s', async (_, path, selector) => {
+    const { page, close } = await open(path);
+    const other = await page.context().newPage();
+    const [first, second] = [page, other].map((tab) => tab.locator(selector).first());
+    await edit(first, '// Earlier');
+    await visit(other, site.url + path);
+    await second.getByRole('textbox').filter({ hasText: '// Earlier' }).waitFor();
+
+    await edit(first, '// My work');
+    await second.getByRole('textbox').filter({ hasText: '// My work' }).press('Control+End');
+    await other.keyboard.type('!');
+
+    await page.reload();
+    await first.getByRole('textbox').filter({ hasText: '// My work!' }).waitFor();
     await close();
   });
 

@@ -275,7 +275,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await page.locator('[data-goal=figure-8] summary').click();
     await page.locator('[data-goal=figure-8] button').click();
     expect(await textOf(page, '.kit-event')).toMatch(/^The start of \d+$/);
-    expect(await textOf(page, '[data-goal=figure-8]')).toContain('Reached by event');
+    expect(await textOf(page, '[data-goal=figure-8]')).toContain('The solution is loaded');
     expect(await textOf(page, '.kit-sentence')).toMatch(/^\d+ events are loaded\. Press Play\.$/);
     await press(page, 'Forward');
     expect(await textOf(page, '.kit-sentence')).toContain('n1 becomes a candidate');
@@ -323,6 +323,34 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await close();
   });
 
+  test('after Crash or Restart by keyboard, the focus stays on that node', async () => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url + PATH);
+    await openParts(page);
+    for (const name of ['Crash n2', 'Restart n2']) {
+      await page.getByRole('button', { name, exact: true }).press('Enter');
+      expect(await page.locator(':focus').getAttribute('aria-label')).toBe('Node n2');
+      await page.keyboard.press('Tab');
+      expect(await page.locator('[aria-label="Node n2"] button:focus').count()).toBe(1);
+    }
+    await close();
+  });
+
+  test('after the tour’s Heal chapter, one solution after the other loads', async () => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url + PATH);
+    await press(page, 'Heal');
+    await openParts(page);
+    for (const id of ['move', 'repair', 'figure-8', 'move', 'repair']) {
+      const goal = page.locator(`[data-goal=${id}]`);
+      if (!(await goal.getByRole('button').isVisible())) await goal.locator('summary').click();
+      await goal.getByRole('button').click();
+      expect(await goal.innerText()).toContain('The solution is loaded');
+      expect(await page.locator('.kit-error').count()).toBe(0);
+    }
+    await close();
+  });
+
   test('a guide links to a loaded solution, and a plausible failed attempt is explained', async () => {
     const { page, close } = await openPage(site);
     await visit(page, `${site.url}guide/raft.html`);
@@ -330,7 +358,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
     await page.waitForSelector('.kit-event');
     await openParts(page);
     expect(await textOf(page, '.kit-event')).toMatch(/^The start of \d+$/);
-    expect(await textOf(page, '[data-goal=move]')).toContain('Reached by event');
+    expect(await textOf(page, '[data-goal=move]')).toContain('The solution is loaded');
     await visit(page, `${site.url}${PATH}?try`);
     await openParts(page);
     const quiet = 'Run until idle';

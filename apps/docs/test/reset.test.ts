@@ -40,10 +40,11 @@ test('Reset keeps the options', () => {
   expect(run.options.value).toEqual(options);
 });
 
-test('Reset unloads a solution, and keeps its goal as reached, also in the link', () => {
+test('Reset unloads a solution, and keeps the goal of a played one as reached, also in the link', () => {
   const run = runOf(cascadeDemo);
   const goal = cascadeDemo.goals[0]!;
   run.choose(goal);
+  run.goTo(run.history.value.steps.length - 1);
   run.reset();
   run.reset();
   expect(run.chosenGoal.value).toBeNull();

@@ -1,5 +1,5 @@
 /** Ways to go through a scene of the player without a page. Each gives the stage at its end, and the sentences on the way. */
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { rulesOf } from '../demos/player/rules.ts';
 import { actsOf } from '../demos/player/scenario.ts';
 import { choices, demoOf } from '../demos/player/scene.ts';
@@ -54,20 +54,6 @@ export const changed = (scene, change) => ({
     system: { ...system, protocol: change(system.protocol) },
   })),
 });
-
-export function holdGoals(scene) {
-  const demo = demoOf(scene);
-  test.each(demo.goals)('the way that is laid out for “$title” leads there', ({ solution, reachedBy }) => {
-    const { options, actions } = solution();
-    let stage = demo.start(demo.readOptions(options));
-    const reached = actions.some((action) => {
-      const before = stage;
-      stage = demo.step(before, demo.readAction(action));
-      return reachedBy(before, action, stage);
-    });
-    expect(reached).toBe(true);
-  });
-}
 
 /** For a scene in which Play continues until a decision. */
 export function holdAtRandom(scene, seeds) {

@@ -1,20 +1,35 @@
 /** The goals of the register, one thing after the other. */
 import type { CasTypes, CasVote } from '@dsys/paxos';
+import { historySince } from '../player/clients.ts';
 import type { SceneGoal, Stage } from '../player/scene.ts';
-import { stepsBy } from '../player/states.ts';
-import { decidedIn, isShort, type Register, registerIn } from './narration.ts';
+import { stagesUpTo, statesBy, stepsBy } from '../player/states.ts';
+import { decidedIn, isShort, registerIn } from './narration.ts';
 
 /** The act by which a client asks this node to add 1. */
 export const add = (node: string): string => `ask ${node} 1 "add"`;
 
-/** A goal that is reached when such a vote is decided. `proposer` is its node just before. */
+/** A goal that is reached when such a vote is decided. */
 const decides =
-  (isWanted: (decision: { vote: CasVote; proposer: Register; stage: Stage<CasTypes> }) => boolean) =>
+  (isWanted: (decision: { vote: CasVote; stage: Stage<CasTypes> }) => boolean) =>
   (before: Stage<CasTypes>, _action: string, stage: Stage<CasTypes>): boolean =>
     stepsBy(before, stage, registerIn).some((step) => {
       const vote = decidedIn(step);
-      return vote !== null && isWanted({ vote, proposer: step.was, stage });
+      return vote !== null && isWanted({ vote, stage });
     });
+
+/** The work of each node on which requests wait. */
+const workIn = (stage: Stage<CasTypes>) => [...statesBy(stage, registerIn).values()].flatMap(({ work }) => work ?? []);
+
+/** Whether this step ends a busy period in which two nodes proposed at once, one was refused, and every request succeeded. */
+function hasSettledConflict(before: Stage<CasTypes>, after: Stage<CasTypes>): boolean {
+  if (workIn(after).length > 0) return false;
+  const stages = stagesUpTo(before);
+  const period = stages.slice(stages.findLastIndex((stage) => workIn(stage).length === 0));
+
+  const work = period.map(workIn);
+  const hasConflict = work.some(({ length }) => length > 1) && work.flat().some(({ refusedCount }) => refusedCount > 0);
+  return hasConflict && historySince(period[0]!, after).every(({ type }) => type === 'invoke' || type === 'ok');
+}
 
 export const goals: readonly SceneGoal<CasTypes>[] = [
   {
@@ -28,7 +43,7 @@ export const goals: readonly SceneGoal<CasTypes>[] = [
     id: 'collide',
     title: 'Make two proposers conflict without losing an addition.',
     hint: 'Ask n1 and n2 before any message arrives, then press Play. The node that is refused tries again.',
-    reachedBy: decides(({ proposer }) => proposer.work!.refusedCount > 0),
+    reachedBy: (before, _action, after) => hasSettledConflict(before, after),
     solution: { variant: 'three', commands: [add('n1'), add('n2'), 'quiet', 'timeout n1', 'on'] },
   },
   {

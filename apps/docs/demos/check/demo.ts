@@ -194,7 +194,9 @@ function goals(): readonly Goal<Action, State>[] {
       reachedBy(before, action, after) {
         if (action.type !== 'change' || !isOk(before) || !isIllegal(after)) return false;
         const [was, is] = [found(before, action.id), found(after, action.id)];
-        return was.start === is.start && was.end === is.end && was.client === is.client && was.f === is.f;
+        const request = ({ client, f, key, input, start, end }: Drawn): string =>
+          JSON.stringify([client, f, key, input, start, end]);
+        return request(was) === request(is);
       },
     },
     {

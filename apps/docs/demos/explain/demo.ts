@@ -84,7 +84,8 @@ function goals(): Goal<Action, State>[] {
       id: 'turned',
       title: 'Turn a blob into another form of the same sketch, and back.',
       hint: 'Redis has a sparse and a dense encoding. A Parquet filter has the same bits as a split-block filter from @dsys/bloom.',
-      reachedBy: (before, action) => action.type === 'turn' && before.name.includes(', as '),
+      // A sketch has two forms, so the second turn leads back. Halving makes another sketch.
+      reachedBy: (_before, _action, { turns }) => turns.length >= 2 && !turns.slice(-2).includes('half'),
     },
     {
       id: 'absent',

@@ -11,6 +11,8 @@ export interface State {
   /** Where it is from. */
   readonly source: string;
   readonly data: string;
+  /** The forms that the blob has been turned into since it was opened. */
+  readonly turns: readonly string[];
   readonly asked: string | null;
 }
 
@@ -34,7 +36,7 @@ export const start = ({ sample }: Options): State => opened(sample);
 
 function opened(id: string): State {
   const { title, source, data } = SAMPLES.find((sample) => sample.id === id)!;
-  return { name: title, source, data, asked: null };
+  return { name: title, source, data, turns: [], asked: null };
 }
 
 /** The state after `action`. Throws `RangeError` or `DecodeError` with a sentence when it can't be done. */
@@ -48,12 +50,14 @@ export function step(state: State, action: Action): State {
         name: action.name,
         source: 'Yours. It stays in this page, and in the link to it.',
         data: action.data,
+        turns: [],
         asked: null,
       };
     case 'turn': {
       const form = explain(bytesOf(state.data)).forms.find(({ id }) => id === action.form);
       if (form === undefined) throw new RangeError(`This can’t be turned into “${action.form}”.`);
-      return { ...state, name: `${state.name.replace(/, as .*/, '')}, as ${form.title}`, data: base64Of(form.make()) };
+      const name = `${state.name.replace(/, as .*/, '')}, as ${form.title}`;
+      return { ...state, name, data: base64Of(form.make()), turns: [...state.turns, form.id] };
     }
     case 'ask':
       return { ...state, asked: action.key };

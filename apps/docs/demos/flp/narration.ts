@@ -54,8 +54,11 @@ const RELIES: Readonly<Record<Escape, string>> = {
 };
 
 export function narrate(before: State, action: Action, after: State): string {
-  if (action.type === 'under') return RELIES[action.under];
   const decision = decisionIn(after.net);
+  if (action.type === 'under') {
+    if (decision === null) return RELIES[action.under];
+    return `This run is over: they have decided on ${decision}. Press Reset, and then choose again.`;
+  }
   if (decision !== null) {
     if (after.under !== 'nothing')
       return `They decide: ${decision}. It took ${counted(after.trail.length, 'delivery', 'deliveries')} with ${after.under}.`;

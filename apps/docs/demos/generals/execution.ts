@@ -8,7 +8,8 @@ import {
   signedMessages,
 } from '@dsys/generals';
 import { counted, plural } from '../kit/format.ts';
-import { type Order, type State, wordOf } from './state.ts';
+import { listed } from '../player/acts.ts';
+import { ORDERS, type Order, type State, wordOf } from './state.ts';
 
 interface Ordered {
   readonly order: Order;
@@ -83,11 +84,11 @@ function outcomeOf({ agreement, validity, decisions, traitors }: OrderExecution)
   const loyal = decisions.flatMap((order, general) => (order === null || general === 0 ? [] : [{ order, general }]));
   if (loyal.length === 0) return 'No lieutenant is loyal, so agreement is trivial.';
   if (!agreement) {
-    const sideOf = (wanted: Order): string => {
-      const generals = loyal.filter(({ order }) => order === wanted).map(({ general }) => general);
-      return `${generals.join(' and ')} ${plural(generals.length, `${wanted}s`, wanted)}`;
-    };
-    return `Split: ${sideOf('attack')}, ${sideOf('retreat')}.`;
+    const [attacking, retreating] = ORDERS.map((wanted) => {
+      const generals = loyal.filter(({ order }) => order === wanted).map(({ general }) => `${general}`);
+      return plural(generals.length, `general ${generals[0]} ${wanted}s`, `generals ${listed(generals)} ${wanted}`);
+    });
+    return `Split: ${attacking}, and ${retreating}.`;
   }
   const many = loyal.length === 2 ? 'Both loyal lieutenants' : `All ${loyal.length} loyal lieutenants`;
   const { order } = loyal[0]!;

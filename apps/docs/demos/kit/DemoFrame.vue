@@ -11,6 +11,7 @@ import HistoryTree from './HistoryTree.vue';
 import { line, pathTo, START } from './history.ts';
 import type { Demo } from './run.ts';
 import SpeedSelect from './SpeedSelect.vue';
+import { useKeptFocus } from './use-kept-focus.ts';
 import type { Play } from './use-play.ts';
 import type { RunInPage } from './use-run.ts';
 import { useSize } from './use-size.ts';
@@ -55,10 +56,9 @@ const isLaidOut = computed(
 const frame = ref<HTMLElement>();
 const bar = ref<HTMLElement>();
 const { height: barHeight } = useSize(bar);
-/**
- * Whether the user last interacted with this demo. Focus is unreliable, because it is lost when a pressed button
- * becomes disabled.
- */
+useKeptFocus(frame, () => props.run.history.value);
+
+/** Whether the user last interacted with this demo. A click on the picture counts, although it focuses nothing. */
 let isHere = false;
 const look = ({ target }: Event): void => {
   isHere = frame.value!.contains(target as Node);

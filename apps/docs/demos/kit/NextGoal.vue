@@ -3,25 +3,13 @@
  * Shows the goal that the user has chosen, or else the first one that is not reached in any variant. Once all goals are
  * reached, it shows the slot.
  */
-import { computed, ref, watch } from 'vue';
-import { pathTo } from './history.ts';
+import { computed } from 'vue';
 import type { Goal } from './run.ts';
 import type { RunInPage } from './use-run.ts';
 
 const props = defineProps<{ goals: readonly Goal<A, S>[]; run: RunInPage<unknown, A, S> }>();
 
-const done = ref<readonly string[]>([]);
-watch(props.run.earlierGoals, (ids) => (done.value = [...new Set([...done.value, ...ids])]), { immediate: true });
-/** A loaded solution counts once the user has stepped to its end. */
-watch(
-  props.run.history,
-  (history) => {
-    const path = pathTo(history);
-    const reached = [...props.run.reached.value].filter(([, step]) => path.includes(step)).map(([{ id }]) => id);
-    if (reached.some((id) => !done.value.includes(id))) done.value = [...new Set([...done.value, ...reached])];
-  },
-  { immediate: true },
-);
+const done = computed(() => [...props.run.earlierGoals.value, ...props.run.reached.value.keys().map(({ id }) => id)]);
 const next = computed(() => props.run.chosenGoal.value ?? props.goals.find(({ id }) => !done.value.includes(id)));
 
 function show({ solution }: Goal<A, S>): void {

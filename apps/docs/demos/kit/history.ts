@@ -48,6 +48,13 @@ export function goTo<A>(history: History<A>, at: number): History<A> {
   return { ...history, at };
 }
 
+/** Removes these steps, which must include all that follow them, and shows the start. The other steps are renumbered. */
+export function without<A>({ steps }: History<A>, removed: ReadonlySet<number>): History<A> {
+  const kept = [...steps.keys()].filter((step) => !removed.has(step));
+  const renumbered = (step: number): number => (step === START ? START : kept.indexOf(step));
+  return { steps: kept.map((i) => ({ action: steps[i]!.action, parent: renumbered(steps[i]!.parent) })), at: START };
+}
+
 /** Steps from the start to step `at`, both included. */
 export function pathTo<A>(history: History<A>, at: number = history.at): number[] {
   const path: number[] = [];

@@ -10,7 +10,7 @@ export class Replay<O, A, S> {
   readonly #reached = new Map<Goal<A, S>, number>();
   readonly #tries = new Map<Goal<A, S>, string>();
   /** Steps already checked against the goals. A history is append-only. */
-  #checkedCount = 0;
+  readonly #judged = new Set<number>();
 
   constructor(demo: Demo<O, A, S>, options: O) {
     this.#demo = demo;
@@ -35,26 +35,27 @@ export class Replay<O, A, S> {
     return this.#demo.narrate(this.stateAt(history, parent), action, this.stateAt(history, at));
   }
 
-  /** For each goal the first step, on any branch, that reached it; absent when none did. */
-  reached(history: History<A>): Map<Goal<A, S>, number> {
-    this.#judge(history);
+  /** For each goal the first step, on any branch, that reached it; absent when none did. Unplayed steps do not count. */
+  reached(history: History<A>, unplayed?: ReadonlySet<number>): Map<Goal<A, S>, number> {
+    this.#judge(history, unplayed);
     return new Map(this.#reached);
   }
 
   /** For each goal, the explanation of the first plausible attempt that failed, if any. */
-  tries(history: History<A>): Map<Goal<A, S>, string> {
-    this.#judge(history);
+  tries(history: History<A>, unplayed?: ReadonlySet<number>): Map<Goal<A, S>, string> {
+    this.#judge(history, unplayed);
     return new Map(this.#tries);
   }
 
-  #judge(history: History<A>): void {
-    for (; this.#checkedCount < history.steps.length; this.#checkedCount++) {
-      const { action, parent } = history.steps[this.#checkedCount]!;
+  #judge(history: History<A>, unplayed?: ReadonlySet<number>): void {
+    for (const [step, { action, parent }] of history.steps.entries()) {
+      if (this.#judged.has(step) || unplayed?.has(step)) continue;
+      this.#judged.add(step);
+
       const before = this.stateAt(history, parent);
-      const after = this.stateAt(history, this.#checkedCount);
+      const after = this.stateAt(history, step);
       for (const goal of this.#demo.goals) {
-        if (!this.#reached.has(goal) && goal.reachedBy(before, action, after))
-          this.#reached.set(goal, this.#checkedCount);
+        if (!this.#reached.has(goal) && goal.reachedBy(before, action, after)) this.#reached.set(goal, step);
         const explanation = this.#tries.has(goal) ? null : (goal.explainFailure?.(before, action, after) ?? null);
         if (explanation !== null) this.#tries.set(goal, explanation);
       }

@@ -41,7 +41,7 @@ export interface Goal<Action, State> {
   readonly hint: string;
   /** A solution that the user can play. */
   readonly solution?: () => { readonly options: unknown; readonly actions: readonly Action[] };
-  /** Whether this step reaches it. */
+  /** Whether this step does what the title says. `test/goals.test.ts` needs a run that does, and a near miss. */
   reachedBy(before: State, action: Action, after: State): boolean;
   /** For a goal that is not always reachable: explains why a plausible attempt failed. Null for other steps. */
   explainFailure?(before: State, action: Action, after: State): string | null;
@@ -55,6 +55,8 @@ export interface Run<Options, Action> {
   readonly history: History<Action>;
   /** IDs of the goals that were reached in earlier runs, which the history no longer shows. */
   readonly earlierGoals?: readonly string[];
+  /** The steps of loaded solutions that the reader has not played yet. They reach no goal. */
+  readonly unplayed?: readonly number[];
   /** Digest of the state that the link showed when it was made. */
   readonly digest?: string;
 }
@@ -66,6 +68,7 @@ interface RunJson {
   readonly s: readonly (readonly [unknown] | readonly [unknown, number])[];
   readonly at?: number;
   readonly g?: readonly string[];
+  readonly u?: readonly number[];
   readonly h?: string;
 }
 
@@ -84,6 +87,7 @@ export function encodeRun(run: Run<unknown, unknown>): string {
     s: steps.map(({ action, parent }, i) => (parent === i - 1 ? [action] : [action, parent])),
     ...(at === steps.length - 1 ? {} : { at }),
     ...(run.earlierGoals?.length ? { g: run.earlierGoals } : {}),
+    ...(run.unplayed?.length ? { u: run.unplayed } : {}),
     ...(run.digest === undefined ? {} : { h: run.digest }),
   };
   const bytes = new TextEncoder().encode(JSON.stringify(json));
@@ -116,11 +120,14 @@ export function decodeRun<O, A>(
   if (!isStep(at, steps.length)) throw new RangeError('This link points at a step that it does not hold.');
   if (json.h !== undefined && typeof json.h !== 'string')
     throw new RangeError('The digest of this link is not a text.');
+  if (json.u !== undefined && !(Array.isArray(json.u) && json.u.every((step) => isStep(step, steps.length))))
+    throw new RangeError('The unplayed steps of this link are not steps that it holds.');
   const run = {
     demo: demo.name,
     version: demo.version,
     options: demo.readOptions(json.o),
     history: { steps, at },
+    ...(json.u !== undefined && { unplayed: json.u }),
     ...(json.h !== undefined && { digest: json.h }),
   };
   if (json.g === undefined) return run;

@@ -11,7 +11,19 @@ import {
   shallowRef,
   watch,
 } from 'vue';
-import { back, emptyHistory, followers, forward, goTo, type History, record, START } from './history.ts';
+import {
+  back,
+  emptyHistory,
+  followers,
+  forward,
+  goTo,
+  type History,
+  line,
+  pathTo,
+  record,
+  START,
+  without,
+} from './history.ts';
 import { checkLink, Replay } from './replay.ts';
 import { type Demo, decodeRun, encodeRun, type Goal, MAX_LINK_LENGTH, MAX_STEPS } from './run.ts';
 
@@ -24,6 +36,7 @@ export interface RunInPage<O, A, S> {
   /** The action of the step that is shown. */
   readonly action: ComputedRef<A | undefined>;
   readonly sentence: ComputedRef<string>;
+  /** The step that reached each goal. A loaded solution counts only as far as the reader has played it. */
   readonly reached: ComputedRef<Map<Goal<A, S>, number>>;
   /** IDs of the goals that were reached in earlier runs: before a reset, or with other options. */
   readonly earlierGoals: Readonly<ShallowRef<readonly string[]>>;
@@ -31,6 +44,8 @@ export interface RunInPage<O, A, S> {
   readonly tries: ComputedRef<Map<Goal<A, S>, string>>;
   /** The goal that the user picked from the list or by a link, until another run begins. */
   readonly chosenGoal: ShallowRef<Goal<A, S> | null>;
+  /** The chosen goal, while the run is at its start and Play would show that goal's solution. */
+  readonly loadedGoal: ComputedRef<Goal<A, S> | null>;
   readonly digest: ComputedRef<string>;
   /** Why the last action was rejected or a link does not show its run, or '' if there is no error. */
   readonly errorMessage: Ref<string>;
@@ -47,8 +62,8 @@ export interface RunInPage<O, A, S> {
   /** Starts a new run, because the current actions may be invalid with other options. */
   begin(options: O): void;
   /**
-   * Loads these actions as a branch from the start, for stepping through. With different options, they form a separate
-   * run.
+   * Loads these actions as a branch from the start, for stepping through. If the history has no room for them, the
+   * unplayed steps of earlier solutions give way. If that is not enough, or the options differ, they form a separate run.
    */
   load(options: unknown, actions: readonly A[]): void;
   /** Loads the goal's solution, and makes it the chosen goal. */
@@ -72,9 +87,13 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   const options = shallowRef<O>(demo.value.defaults) as ShallowRef<O>;
   const chosenGoal = shallowRef<Goal<A, S> | null>(null);
   const earlierGoals = shallowRef<readonly string[]>([]);
+  /** The steps that `load` has added, and that the reader has not been at or beyond. */
+  const unplayed = shallowRef<ReadonlySet<number>>(new Set());
+  /** The last step that `load` has added. */
+  const solutionEnd = ref(START);
   const resetCount = ref(0);
   const replay = computed(() => new Replay(demo.value, options.value));
-  const reached = computed(() => replay.value.reached(history.value));
+  const reached = computed(() => replay.value.reached(history.value, unplayed.value));
   const state = computed(() => replay.value.stateAt(history.value));
   const digest = computed(() => demo.value.digest(state.value));
   const action = computed(() =>
@@ -86,8 +105,9 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       : replay.value.stateAt(history.value, history.value.steps[history.value.at]!.parent),
   );
 
-  function move(next: History<A>): void {
+  function move(next: History<A>, nextUnplayed = unplayed.value): void {
     errorMessage.value = '';
+    unplayed.value = nextUnplayed.difference(new Set(pathTo(next)));
     history.value = next;
   }
 
@@ -125,13 +145,22 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
   function load(next: unknown, actions: readonly A[]): void {
     const read = demo.value.readOptions(next);
     const isOther = JSON.stringify(read) !== JSON.stringify(options.value);
-    const before = isOther ? emptyHistory<A>() : history.value;
-    if (before.steps.length + actions.length > MAX_STEPS) {
-      errorMessage.value = `A run holds ${MAX_STEPS} events at most. ${ANOTHER}`;
+    const hasRoom = ({ steps }: History<A>): boolean => steps.length + actions.length <= MAX_STEPS;
+    if (!hasRoom(emptyHistory())) {
+      errorMessage.value = `A run holds ${MAX_STEPS} events at most, and this one has ${actions.length}.`;
       return;
     }
-    if (isOther) setOptions(read);
-    move({ ...actions.reduce<History<A>>(record, { ...before, at: START }), at: START });
+
+    if (isOther || !hasRoom(history.value)) {
+      const played = without(history.value, unplayed.value);
+      setOptions({ ...read });
+      move(!isOther && hasRoom(played) ? played : emptyHistory(), new Set());
+    }
+
+    const first = history.value.steps.length;
+    const loaded = actions.reduce<History<A>>(record, { ...history.value, at: START });
+    solutionEnd.value = loaded.at;
+    move({ ...loaded, at: START }, unplayed.value.union(new Set(actions.map((_, i) => first + i))));
   }
 
   function choose(goal: Goal<A, S>): void {
@@ -144,7 +173,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     // A copy gives the new history its own `Replay`, which caches states by step number.
     setOptions({ ...next });
     chosenGoal.value = null;
-    move(emptyHistory());
+    move(emptyHistory(), new Set());
   }
 
   function reset(): void {
@@ -166,7 +195,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       options.value = run.options;
       earlierGoals.value = run.earlierGoals ?? [];
       chosenGoal.value = null;
-      move(run.history);
+      move(run.history, new Set(run.unplayed));
       errorMessage.value = notice;
     } catch (error) {
       errorMessage.value = messageOf(error);
@@ -180,6 +209,7 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
       options: options.value,
       history: whole,
       earlierGoals: earlierGoals.value,
+      unplayed: [...unplayed.value],
       ...(digest !== undefined && { digest }),
     });
 
@@ -219,9 +249,12 @@ export function useRun<O, A, S>(demo: Readonly<Ref<Demo<O, A, S>>>): RunInPage<O
     sentence: computed(() => replay.value.narrationAt(history.value)),
     reached,
     earlierGoals,
-    tries: computed(() => replay.value.tries(history.value)),
+    tries: computed(() => replay.value.tries(history.value, unplayed.value)),
     digest,
     chosenGoal,
+    loadedGoal: computed(() =>
+      history.value.at === START && line(history.value).includes(solutionEnd.value) ? chosenGoal.value : null,
+    ),
     errorMessage,
     resetCount,
     act,

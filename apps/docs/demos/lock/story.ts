@@ -1,6 +1,6 @@
 /** The guided run, and the captions of the lock demo. Both follow from the events that the cluster has recorded. */
 import type { LockEvent } from './cluster.ts';
-import type { Id } from './processes.ts';
+import { IDS, type Id } from './processes.ts';
 
 export type StoryAction = { readonly type: 'pause' | 'resume'; readonly id: Id } | { readonly type: 'stop' };
 
@@ -29,6 +29,12 @@ export function believedToken(events: readonly LockEvent[], id: Id): number | nu
   return last?.type === 'acquired' ? last.token : null;
 }
 
+/** Whether most processes are running after these events. Each is also a member of the store. */
+function hasMajority(events: readonly LockEvent[]): boolean {
+  const count = (wanted: LockEvent['type']): number => events.filter(({ type }) => type === wanted).length;
+  return count('paused') - count('resumed') < IDS.length / 2;
+}
+
 /** The caption of the latest event that has one. */
 export function captionOf(events: readonly LockEvent[]): string {
   for (let i = events.length - 1; i >= 0; i--) {
@@ -42,20 +48,26 @@ function describe(event: LockEvent, earlier: readonly LockEvent[]): string | nul
   const { id } = event;
   const isFirst = !earlier.some(({ type }) => type === 'acquired');
   const previous = earlier.findLast((each) => each.id === id);
+  const isAvailable = hasMajority([...earlier, event]);
   switch (event.type) {
     case 'acquired':
       return isFirst
         ? `${id} acquires the lock with fencing token ${event.token}. The others wait.`
         : `The old lease has ended. ${id} acquires the lock with token ${event.token}.`;
     case 'paused':
+      if (!isAvailable) return `${id} is paused too. Without a majority, the store cannot renew or grant the lock.`;
       return believedToken(earlier, id) === null
         ? `${id} is paused while it waits for the lock.`
         : `${id} is paused, as by garbage collection. It stops renewing its lease.`;
     case 'resumed':
-      return `${id} resumes.`;
+      if (!isAvailable) return `${id} resumes, but the store still has no majority.`;
+      return hasMajority(earlier) ? `${id} resumes.` : `${id} resumes, and the store has a majority again.`;
     case 'lost':
       // The caption of a stale write stays, because it matters more.
-      return isStale(previous!) ? null : `${id} could not renew its lease in time, and gives up the lock.`;
+      if (isStale(previous!)) return null;
+      return isAvailable
+        ? `${id} could not renew its lease in time, and gives up the lock.`
+        : `${id} gives up the lock: without a majority, the store cannot renew its lease.`;
     case 'write':
       if (!event.isAccepted)
         return `${id} ${previous?.type === 'resumed' ? 'resumes and writes' : 'writes'} with stale token ${event.token}. The resource rejects it.`;

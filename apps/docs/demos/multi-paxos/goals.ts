@@ -2,7 +2,7 @@
 import type { LogState, MultiPaxosTypes, SlotEntry } from '@dsys/paxos';
 import type { SceneGoal, Stage } from '../player/scene.ts';
 import { stepsBy } from '../player/states.ts';
-import { chosenIn, isRecovered, stateIn } from './narration.ts';
+import { chosenIn, stateIn } from './narration.ts';
 
 type LogStage = Stage<MultiPaxosTypes>;
 
@@ -27,7 +27,7 @@ export const goals: readonly SceneGoal<MultiPaxosTypes>[] = [
     id: 'recover',
     title: 'Have a new leader finish the command of an old one.',
     hint: 'Crash the leader when one follower has accepted a command. Then let the other follower time out.',
-    reachedBy: chooses((entry) => entry.kind === 'command' && isRecovered(entry)),
+    reachedBy: chooses((entry) => entry.kind === 'command' && entry.origin.id !== entry.ballot.id),
     solution: {
       variant: 'three',
       commands: [

@@ -126,9 +126,12 @@ export const pbftDemo: Demo<Options, Action, State> = {
   readAction,
 };
 
-/** Whether all requests are complete: the honest ledgers contain them and the client has its replies. */
+/**
+ * Whether all requests are complete: the honest ledgers contain them and the client has its replies. A scene with
+ * traitors shows no replies, and plays until nothing is left to happen.
+ */
 const isServed = (state: State): boolean =>
-  isSoldEverywhere(state) && (!hasClient(state) || (repliesIn(state).length === 0 && timersIn(state).size === 0));
+  hasClient(state) && isSoldEverywhere(state) && repliesIn(state).length === 0 && timersIn(state).size === 0;
 
 export const rules: Rules<Action, State> = {
   next(state) {

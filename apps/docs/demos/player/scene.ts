@@ -143,6 +143,8 @@ export interface Stage<V extends ProtocolTypes> {
   readonly timers: Timers;
   /** If an invariant is violated, the world before that event. A broken world performs no more actions. */
   readonly beforeViolation?: World<V, unknown>;
+  /** The event that led here, and the stage before it. Absent at the start. */
+  readonly last?: { readonly act: Act; readonly before: Stage<V> };
 }
 
 /** A goal, with a solution that a test replays. */
@@ -211,7 +213,8 @@ export function demoOf<V extends ProtocolTypes>(scene: Scene<V>): SceneDemo<V> {
 }
 
 /** The state after this action. Throws `RangeError` if the action is not possible. */
-function stepped<V extends ProtocolTypes>({ world, variant, events, held, timers }: Stage<V>, id: string): Stage<V> {
+function stepped<V extends ProtocolTypes>(before: Stage<V>, id: string): Stage<V> {
+  const { world, variant, events, held, timers } = before;
   const act = readAct(id);
   const after = world.fork();
   if (world.violation() !== null) throw new RangeError('An invariant is violated: step back, or start again.');
@@ -226,6 +229,7 @@ function stepped<V extends ProtocolTypes>({ world, variant, events, held, timers
     world: after,
     variant,
     events: events + 1,
+    last: { act, before },
     held: heldAfter(held, act, after),
     timers: timersIn(after, timers, act.type === 'timeout' ? act.node : null),
     ...(after.violation() === null ? {} : { beforeViolation: world }),

@@ -10,6 +10,13 @@ type StateIn<V extends ProtocolTypes, S> = (node: SimNode<V>) => S;
 export const statesBy = <V extends ProtocolTypes, S>({ world }: Stage<V>, stateIn: StateIn<V, S>): Map<string, S> =>
   new Map([...world.nodes].flatMap(([id, node]) => (node.isUp ? [[id, stateIn(node)] as const] : [])));
 
+/** The stages from the start of the run up to this one. A goal needs them for facts that a crash hides or erases. */
+export function stagesUpTo<V extends ProtocolTypes>(stage: Stage<V>): Stage<V>[] {
+  const stages = [stage];
+  for (let { last } = stage; last !== undefined; last = last.before.last) stages.push(last.before);
+  return stages.reverse();
+}
+
 /** A node before and after an event. */
 export interface Step<V extends ProtocolTypes, S> {
   readonly was: S;

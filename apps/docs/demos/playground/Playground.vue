@@ -7,6 +7,7 @@ import { load, save } from '../../runner/storage.ts';
 import { useLink } from '../../runner/use-link.ts';
 import { counted, number } from '../kit/format.ts';
 import SpeedSelect from '../kit/SpeedSelect.vue';
+import { useKeptFocus } from '../kit/use-kept-focus.ts';
 import CallForm from './CallForm.vue';
 import CostTable from './CostTable.vue';
 import MemberCard from './MemberCard.vue';
@@ -27,6 +28,7 @@ const typedArguments = reactive(new Map<string, string>());
 const startedCode = ref('');
 const returnedCalls = shallowRef<Partial<Record<ProtocolName, readonly Call[]>>>({});
 const isLinkDamaged = ref(false);
+const root = ref<HTMLElement>();
 const stage = ref<HTMLElement>();
 const panel = ref<InstanceType<typeof CodePanel>>();
 
@@ -103,10 +105,11 @@ watch([preset, protocol], () => {
 });
 onMounted(() => select(load('playground:preset') ?? '', load('playground:protocol') ?? ''));
 useLink(openLink);
+useKeptFocus(root, isRunning);
 </script>
 
 <template>
-  <section class="kit play" aria-label="Playground">
+  <section ref="root" class="kit play" aria-label="Playground">
     <div class="kit-now">
       <div class="kit-time">
         <button

@@ -3,6 +3,7 @@
 import type { PingWords } from '@dsys/examples/advanced/ping-counter/protocol.js';
 import { stateOf } from '@dsys/examples/advanced/ping-counter/system.js';
 import type { Scene, Stage } from '../player/scene.ts';
+import { stagesUpTo } from '../player/states.ts';
 import { brief } from './captions.ts';
 import { forgetfulPings, hastyPings, pings } from './system.ts';
 
@@ -16,6 +17,17 @@ const elected = ({ world }: Stage<Types>): string[] =>
     .filter((node) => node.isUp && stateOf(node.executor!.core).role === 'elected')
     .map(({ id }) => id);
 const counted = ({ world }: Stage<Types>): number => world.sometimes()['a ping is counted'] ?? 0;
+
+/** Whether the node that acted last was elected after another leader had crashed, and a ping was counted before that crash. */
+function isSuccessor(stage: Stage<Types>): boolean {
+  const { act } = stage.last!;
+  if (!('node' in act)) return false;
+  return stagesUpTo(stage).some(({ last }) => {
+    if (last?.act.type !== 'crash' || last.act.node === act.node || counted(last.before) === 0) return false;
+    const leaders = elected(last.before);
+    return leaders.includes(last.act.node) && !leaders.includes(act.node);
+  });
+}
 
 export const pingScene: Scene<Types> = {
   name: 'ping-counter',
@@ -63,10 +75,7 @@ export const pingScene: Scene<Types> = {
       id: 'survive',
       title: 'Crash the leader, elect another, and count one more ping.',
       hint: 'Each vote includes the voter’s count, so the new leader continues from the highest one.',
-      reachedBy: (before, _action, after) =>
-        counted(after) > counted(before) &&
-        counted(before) > 0 &&
-        [...after.world.nodes.values()].some(({ state }) => state === 'down'),
+      reachedBy: (before, _action, after) => counted(after) > counted(before) && isSuccessor(after),
     },
     {
       id: 'break',

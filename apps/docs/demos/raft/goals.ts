@@ -2,8 +2,9 @@
 import type { RaftTypes } from '@dsys/raft';
 import { cutLinks } from '../player/acts.ts';
 import type { SceneGoal, Stage } from '../player/scene.ts';
+import { stagesUpTo } from '../player/states.ts';
 import { OVERWRITTEN } from './figure8.ts';
-import { isInitialMember } from './members.ts';
+import { changedTo, isInitialMember, nonVoterRole } from './members.ts';
 import { firstTruncated, statesOf } from './narration.ts';
 import { hasQuorum } from './quorum.ts';
 import {
@@ -75,23 +76,46 @@ function electedDespiteFaults(before: Stage<RaftTypes>, after: Stage<RaftTypes>)
   return id ?? null;
 }
 
-/** None of the first members decides any more, that is committed, and a command was answered on the way. */
+/** Three new voters have replaced the three first ones, and a command was answered during that change. */
 function hasMoved({ world }: Stage<RaftTypes>): boolean {
+  const newNodes = world.system.nodes.filter((id) => !isInitialMember(world.system, id));
+  if (world.system.nodes.length !== 2 * newNodes.length) return false;
+
   const seen = world.history();
-  const asked = seen.findLastIndex(({ type, f }) => type === 'invoke' && f === 'change');
-  const answered = seen.findIndex(({ type, f }, i) => i > asked && type === 'ok' && f === 'change');
+  const answered = seen.findIndex(({ type, value }) => type === 'ok' && value === changedTo(newNodes));
   if (answered === -1) return false;
-  const [voters] = seen[asked]!.value as readonly (readonly string[])[];
-  const isServed = seen.slice(asked, answered).some(({ type, f }) => type === 'ok' && f === 'propose');
-  return isServed && voters!.every((id) => !isInitialMember(world.system, id));
+
+  // A node refuses a change at once, for example during another one.
+  const asked = seen.findLastIndex(
+    ({ type, f }, i) => i < answered && type === 'invoke' && f === 'change' && seen[i + 1]!.type !== 'fail',
+  );
+  return seen.slice(asked, answered).some(({ type, f }) => type === 'ok' && f === 'propose');
 }
 
-const isRepaired = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean => {
-  const known = statesOf(before);
-  return [...statesOf(after)].some(
-    ([id, { recovery }]) => recovery === null && (known.get(id)?.recovery ?? null) !== null,
+/** Whether the node has had an entry after this index while that entry was committed. */
+const hadCommittedAfter = (stage: Stage<RaftTypes>, id: string, index: number): boolean =>
+  stagesUpTo(stage).some((each) => {
+    const states = statesOf(each);
+    const node = states.get(id);
+    if (node === undefined || node.recovery !== null || node.durable.lastIndex <= index) return false;
+    return states.values().some(({ commitIndex }) => commitIndex > index);
+  });
+
+/** A node that had lost committed entries ends its recovery. */
+const isRepaired = (before: Stage<RaftTypes>, after: Stage<RaftTypes>): boolean =>
+  [...statesOf(before)].some(
+    ([id, { recovery }]) =>
+      recovery !== null &&
+      statesOf(after).get(id)?.recovery === null &&
+      hadCommittedAfter(before, id, recovery.keptIndex),
   );
-};
+
+/** Whether a majority of the voters is running. */
+function isAvailable(stage: Stage<RaftTypes>): boolean {
+  const states = statesOf(stage);
+  const voters = [...states.values()].filter((state) => nonVoterRole(state) === null);
+  return voters.some(({ configuration }) => hasQuorum(configuration, (id) => states.has(id)));
+}
 
 /** Every voter speaks the bytes of the next release. */
 const isUpgraded = (stage: Stage<RaftTypes>): boolean => {
@@ -171,13 +195,13 @@ export const goals: readonly SceneGoal<RaftTypes>[] = [
     title: 'Upgrade three nodes without downtime, until all use the next release’s format version.',
     hint: 'Run “three nodes, and a next release”. Crash a follower and restart it as the next release; then the other. Hand leadership over before it is the leader’s turn. Once all run it, the leader’s heartbeats raise the version in two steps.',
     solution: upgraded,
-    reachedBy: (_before, _action, after) => isUpgraded(after),
+    reachedBy: (_before, _action, after) => isUpgraded(after) && stagesUpTo(after).every(isAvailable),
   },
   {
     id: 'break',
     title: 'Break one of the five properties, in a broken variant.',
     hint: 'Two candidates of one term, and the third votes for both: it crashes in between. For the counting of old terms, follow Figure 8 of the paper.',
     solution: votedTwice,
-    reachedBy: (_before, _action, after) => after.world.violation() !== null,
+    reachedBy: (_before, _action, after) => after.variant.fault !== null && after.world.violation() !== null,
   },
 ];

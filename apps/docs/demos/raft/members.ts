@@ -44,6 +44,9 @@ export function nonVoterRole({ id, configuration }: Readonly<RaftState>): string
   return learners.some((each) => each.id === id) ? 'learner' : 'not a member';
 }
 
+/** The answer to a client whose change has led to these voters. */
+export const changedTo = (voters: readonly string[]): string => `${listed(voters)} decide`;
+
 /** The voters and the learners, in a clause. */
 export function configurationText({ voters, outgoing, learners }: Configuration): string {
   const majority = outgoing === null ? '' : `a majority of ${listed(idsOf(outgoing))}, and one of `;

@@ -5,10 +5,9 @@
 import type { Protocol } from '@dsys/core';
 import { type Member, type RaftOptions, type RaftTypes, raft } from '@dsys/raft';
 import type { System } from '@dsys/sim';
-import { listed } from '../player/acts.ts';
 import { countsOldTerms, forgetsItsVote, sendsEarly } from './broken.ts';
 import { figure8 } from './figure8.ts';
-import { SPARES } from './members.ts';
+import { changedTo, SPARES } from './members.ts';
 import { properties } from './properties.ts';
 import { maxVersionOf, RELEASES, softwareOf } from './releases.ts';
 import { wordList, wordsOf } from './word-list.ts';
@@ -82,7 +81,7 @@ export function raftSystem(
           case 'readable':
             return { type: 'ok', value: wordsOf(machine).join(' ') || 'nothing yet' };
           case 'changed':
-            return { type: 'ok', value: `${listed(answer.configuration.voters.map(({ id }) => id))} decide` };
+            return { type: 'ok', value: changedTo(answer.configuration.voters.map(({ id }) => id)) };
           case 'transferred':
             return { type: 'ok', value: `${answer.to} leads` };
           case 'unknown':

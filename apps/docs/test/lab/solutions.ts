@@ -66,6 +66,7 @@ const median = (comparison: string): Edit => [
   }\n`,
 ];
 
+const NO_TERM_CHECK: Edit = ['if (m.term < currentTerm) return answer(false);', ''];
 const ANY_TERM_COMMITS: Edit = [' && log[n].term === currentTerm', ''];
 const INDEX_IN_EVERY_REFUSAL: Edit = ['return answer(false);', 'return answer(false, m.prevLogIndex);'];
 
@@ -113,6 +114,7 @@ const mistakes = (stage: Stage, code: string, rows: readonly Row[]): Mistake[] =
 
 const EMERGES = 'A Leader Emerges';
 const ELECTION = 'Election Safety';
+const OLD_TERMS = 'Old Terms Are Refused';
 const MACHINE = 'State Machine Safety';
 const LINEAR = 'Linearizability';
 
@@ -131,6 +133,8 @@ export const MISTAKES: readonly Mistake[] = [
     ['Counts a duplicated vote', ELECTION, ['votes.add(from)', 'votes.add(votes.size)']],
     ['Keeps votes between elections', ELECTION, ['votes = new Set([id])', 'votes.add(id)']],
     ['Half counts as a majority', ELECTION, ['count > (peers', 'count >= (peers']],
+    ['Obeys a heartbeat of an old term', OLD_TERMS, NO_TERM_CHECK],
+    ['Only a candidate obeys it', OLD_TERMS, NO_TERM_CHECK, [FOLLOW, "if (role === 'candidate') $&"]],
     ['Adopts a lower term', 'Terms Only Grow', ['m.term > currentTerm', 'm.term !== currentTerm']],
   ]),
   ...mistakes(2, reference(2), [
@@ -142,7 +146,7 @@ export const MISTAKES: readonly Mistake[] = [
       EMERGES,
       [' > lastTerm() || (m.lastLogTerm === lastTerm() && ', ' >= lastTerm() && ('],
     ],
-    ['Accepts AppendEntries of an old term', MACHINE, ['if (m.term < currentTerm) return answer(false);', '']],
+    ['Accepts AppendEntries of an old term', MACHINE, NO_TERM_CHECK],
     ['Ignores prevLogTerm', MACHINE, ['log[m.prevLogIndex]?.term !== m.prevLogTerm', 'm.prevLogIndex > lastIndex()']],
     ['Heartbeats skip the log check', 'No Exception', ['log[m.prevLogIndex]?.term', 'm.entries.length > 0 && $&']],
     ['Reads past the end of the log', 'No Exception', ['log[m.prevLogIndex]?.term', 'log[m.prevLogIndex].term']],

@@ -3,7 +3,7 @@ import type { Monitor, Report } from '@dsys/sim';
 import type { Stage } from '../model.ts';
 import { linearizability } from './linearizability.ts';
 import type { Property } from './properties.ts';
-import { type LabTypes, NO_OP, type NodeEvent } from './protocol.ts';
+import { type LabTypes, NO_OP, type NodeEvent, type Status } from './protocol.ts';
 
 /** Returns a monitor that folds the events of one type. */
 function monitorOf<Type extends NodeEvent['type'], State>(
@@ -39,6 +39,36 @@ const electionSafety = monitorOf(
     return { ...leaders, [term]: node };
   },
 );
+
+/**
+ * The checker cannot read a message's term, but it is at most the sender's present term, because nodes do not crash in
+ * stage 1. In later stages, obeying a deposed leader overwrites entries, which State Machine Safety detects.
+ */
+const oldTermsAreRefused: Monitor<LabTypes, Readonly<Record<string, Status>>> = {
+  name: 'Old Terms Are Refused' satisfies Property,
+  init: {},
+  only: ['event'],
+  observe(statuses, step, report) {
+    if (step.type !== 'stepped') return statuses;
+    const is = step.outputs
+      .flatMap((output) => (output.type === 'event' && output.event.type === 'status' ? [output.event] : []))
+      .at(-1);
+    if (is === undefined) return statuses;
+
+    if (step.input?.type === 'receive') {
+      const { from } = step.input;
+      const [was, sender] = [statuses[step.node]!, statuses[from]!];
+      const hasSteppedDown = is.role === 'follower' && is.term === was.term;
+      if (hasSteppedDown && sender.role === 'leader' && sender.term < is.term) {
+        report.broken(
+          `${step.node} was a ${was.role} in term ${is.term}, but became a follower on a message from ${from}, ` +
+            `which leads only term ${sender.term}.`,
+        );
+      }
+    }
+    return { ...statuses, [step.node]: is };
+  },
+};
 
 const describe = (name: string): string => (name === NO_OP ? 'a no-op' : `command ${name}`);
 
@@ -77,5 +107,7 @@ const local = LOCAL_PROPERTIES.map((name) =>
 );
 
 export function monitorsOf(stage: Stage): Monitor<LabTypes>[] {
-  return [...local, electionSafety, stateMachineSafety, ...(stage === 4 ? [linearizability] : [])];
+  const common = [...local, electionSafety, stateMachineSafety];
+  if (stage === 1) return [...common, oldTermsAreRefused];
+  return stage === 4 ? [...common, linearizability] : common;
 }

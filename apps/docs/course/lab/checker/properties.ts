@@ -11,6 +11,7 @@ const DESCRIPTIONS = {
   'No Exception': { statement: 'Your code must not throw.' },
   Termination: { statement: 'Every call of your code must return.' },
   'Terms Only Grow': { statement: 'The term of a running node must never decrease.' },
+  'Old Terms Are Refused': { statement: 'A node must not obey a message of a lower term than its own (rule 2).' },
   'Apply Order': { statement: 'After each start, a node must apply the indexes 1, 2, 3 and so on, each once.' },
   'Election Safety': { statement: 'A term must have at most one leader.' },
   'State Machine Safety': { statement: 'No two nodes may apply different commands at the same index.' },
