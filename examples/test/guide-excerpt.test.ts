@@ -17,6 +17,11 @@ test('the SQLite example’s README shows the operation that it runs', () => {
   expect(read('../advanced/sqlite/orders.ts')).toContain(excerpt);
 });
 
+test('the load balancer guide shows the code that its example runs', () => {
+  const source = read('../hash-ring/load-balancer/router.ts');
+  expect(read('../../apps/docs/guide/load-balancer.md')).toContain(source.slice(source.indexOf('\n\n')));
+});
+
 test('the deployment guide’s excerpt of a trial has only lines of its example', () => {
   const [, rest] = read('../../apps/docs/guide/deploying.md').split("the example's trial.mjs\n");
   const source = read('../services/deployment/trial.mjs');
