@@ -161,7 +161,7 @@ describeWith([CHROMIUM], 'search', () => {
     ['back up and restore', '/backups.html'],
     ['ship a bug fix', '/deploying-new-code.html#ship-a-bug-fix-with-a-short-outage'],
     ['how many nodes do I need', '/deploying.html#how-many-members-do-i-need'],
-    ['change node weight', '/Ring.html#reweight'],
+    ['change node weight', '/hash-ring.html#weighted-nodes'],
     ['get 3 replicas for a key', '/hash-ring.html#get-the-replicas-for-a-key'],
     ['rack aware placement', '/hash-ring.html#rack-aware-placement'],
     ['vnode', '/hash-ring.html#virtual-nodes'],
