@@ -100,7 +100,9 @@ export class UndoLog implements SketchSavepoint {
   }
 
   /** Call it before a write that precedes its call's note. It throws if the sketch is locked, as the notes do. */
-  checkUnlocked(): void {}
+  checkUnlocked(): void {
+    // Only a lock refuses.
+  }
 
   /** Notes that a key is written, by the two halves of its hash. A negative `count` stands for a removal. */
   noteKey(low: number, high: number, count = 1): void {
@@ -194,8 +196,8 @@ class Lock extends UndoLog {
   override noteKeys = refuseWrite;
   override noteCall = refuseWrite;
   override noteMerge = refuseWrite;
-  override save(): void {}
-  override onRollBack(): void {}
+  override save = (): void => undefined;
+  override onRollBack = (): void => undefined;
   override isCopy = (): boolean => true;
   override handOut = <T>(array: T): T => array;
 }

@@ -1,6 +1,6 @@
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { program, ROOT } from '../../../scripts/check/program.ts';
+import { ROOT } from '../../../scripts/check/program.ts';
 import { readRepository } from '../../../scripts/check/workspace.ts';
 import { invocation, toolEnvironment } from '../../../scripts/spawn.mjs';
 import { type Files, folder } from './fixture.ts';
