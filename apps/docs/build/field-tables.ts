@@ -48,7 +48,7 @@ export class FieldTables {
       // A cell cannot hold a code block, so a field's example follows the table.
       if (example) {
         const id = this.newAnchor('example', name);
-        description += ` See the [example](#${id}).`;
+        description += ` ([example](#${id}))`;
         examples.push(`<strong id="${id}">Example of \`${name}\`:</strong>`, example);
       }
       rows.push([title, type, description]);
