@@ -39,9 +39,10 @@ const EDITS = {
   correct: (code: string) => code,
   /** It changes a command in place. */
   edited: (code: string) => code.replace('add(name)', "add(name + '!')"),
-  'local-time': (code: string) => code.replace(ADD, addWithTime('performance.now()')),
+  /** It stores the start of its process, which a trial cannot notice. */
+  'local-time': (code: string) => code.replace(ADD, addWithTime('performance.timeOrigin')),
   'cluster-time': (code: string) =>
-    code.replace(ADD, `[${addWithTime('performance.now()')}, ${addWithTime('this.now')}]`),
+    code.replace(ADD, `[${addWithTime('performance.timeOrigin')}, ${addWithTime('this.now')}]`),
   manual: (code: string) => withManualMigration(code, "'grace'"),
   /** Its migration fails, because it does not set the new field. */
   'manual-undefined': (code: string) => withManualMigration(code, 'undefined'),

@@ -15,9 +15,11 @@ const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
 const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
-/** Provides `dsys` and `node advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
+/** These provide `dsys` and `node advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
 const setup = `
 dsys() { '${process.execPath}' '${programs}/dist/cli.js' "$@"; }
+`;
+const httpKvSetup = `${setup}
 node() { shift; exec '${process.execPath}' '${programs}/dist/node.js' "$@"; }
 `;
 beforeAll(async () => {
@@ -144,7 +146,7 @@ describeWith([CURL, OPENSSL], 'from one process to three machines', () => {
   let shell: Shell;
   beforeAll(async () => {
     makeCertificates(join(folder, 'certs'));
-    shell = await Shell.open(folder, setup);
+    shell = await Shell.open(folder, httpKvSetup);
   });
   afterAll(() => {
     shell.close();
@@ -161,7 +163,7 @@ describeWith([CURL], 'operating Raft', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-operating-'));
   let shell: Shell;
   beforeAll(async () => {
-    shell = await Shell.open(folder, setup);
+    shell = await Shell.open(folder, httpKvSetup);
     for (const call of one.slice(0, tlsFrom)) await shell.run(call);
     const urls = [9001, 9002, 9003].map((port) => `http://127.0.0.1:${port}`).join();
     await shell.run({ line: `export DSYS_RAFT_URL=${urls}`, printed: '' });
