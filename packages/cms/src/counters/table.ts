@@ -181,7 +181,8 @@ function greatestSum({ cells, width }: Table): number {
  * in `rounding`.
  */
 export function decayTable(table: Table, factor: number): void {
-  if (!(factor > 0 && factor < 1)) throw outOfRange('factor', 'above 0 and below 1', factor);
+  const isValid = typeof factor !== 'symbol' && factor > 0 && factor < 1; // Comparing a symbol throws without a code.
+  if (!isValid) throw outOfRange('factor', 'above 0 and below 1', factor);
   const { cells } = table;
   for (let i = 0; i < cells.length; i++) cells[i] = Math.floor(cells[i]! * factor);
   table.total = Math.ceil(table.total * factor);

@@ -31,6 +31,8 @@ export const rows: Rows = {
     ConservativeCountMin.fromBytes(ConservativeCountMin.create(shape).toBytes(), unknown),
   'CountMinSketch.fromBytes': (unknown) => CountMinSketch.fromBytes(CountMinSketch.create(shape).toBytes(), unknown),
   'CountMinSketch.merge': (unknown) => CountMinSketch.create(shape).merge(CountMinSketch.create(shape), unknown),
+  'PlainCountMin.merge': (unknown) =>
+    lean.CountMinSketch.create(shape).merge(lean.CountMinSketch.create(shape), unknown),
   'SpaceSaving.create': (unknown) => SpaceSaving.create({ capacity: 4, ...unknown }),
   'TopK.spaceSaving': (unknown) => TopK.spaceSaving({ capacity: 4, ...unknown }),
   'TopK.countMin': (unknown) => TopK.countMin({ ...error, k: 3, ...unknown }),
