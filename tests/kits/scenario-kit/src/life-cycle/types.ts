@@ -29,6 +29,7 @@ export interface Deployment {
   readonly release: number;
   readonly activation: 'automatic' | 'manual';
   readonly maxFormatLevel?: number | undefined;
+  readonly allowReplayMismatch?: boolean;
 }
 
 /** The first member of a restored cluster. */

@@ -46,7 +46,14 @@ async function untilRecovered(operator: ServiceOperator): Promise<void> {
 
   while (!repairs.hasRecovered(cluster.members)) {
     const refused = cluster.members.find((id) => cluster.stopped.has(id));
-    if (repairs.isRepairing) {
+    const edited = repairs.refusedForDigests().filter((id) => cluster.stopped.has(id));
+    if (2 * edited.length > cluster.members.length) {
+      // A majority has acknowledged edited calls, and a repair needs a majority. The refusal names this remedy.
+      for (const id of edited) {
+        repairs.accepted.add(id);
+        await operator.start(id, { allowReplayMismatch: true });
+      }
+    } else if (repairs.isRepairing) {
       nextRequestMs = cluster.nowMs() + 2_000;
       if (refused !== undefined) await operator.start(refused);
     } else if (repairs.isRequested && cluster.nowMs() >= nextRequestMs) {

@@ -21,6 +21,7 @@ export const REPAIR_CASES = {
 } as const;
 
 const REMEDY = 'repair({ from';
+const DIGEST_REMEDY = 'start all members once with allowReplayMismatch';
 const CANCEL_SHARE = 0.15;
 const MISTAKE_SHARE = 0.1;
 
@@ -36,6 +37,8 @@ export class Repairs<State> {
   readonly refusals = new Map<string, string>();
   /** The members whose running process has replaced its state with a copy. */
   readonly replaced = new Set<string>();
+  /** The members that the operator has started with `allowReplayMismatch`. */
+  readonly accepted = new Set<string>();
   private readonly checks: Checks;
   private readonly random: Random;
   private readonly faultIn: (state: State) => string;
@@ -58,6 +61,11 @@ export class Repairs<State> {
   /** Whether a member's health or refusal asks for a repair. */
   get isRequested(): boolean {
     return [...this.refusals.values(), ...this.messages()].some((message) => message.includes(REMEDY));
+  }
+
+  /** Returns the members that are refused because a call writes other values than their digests show. */
+  refusedForDigests(): string[] {
+    return [...this.refusals].filter(([, message]) => message.includes(DIGEST_REMEDY)).map(([id]) => id);
   }
 
   /** Whether a wrong state can have a majority, or the operator's approval. Without `fault`, any wrong state counts. */

@@ -19,7 +19,7 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
   const application: Application<Db, Client, Op> = {
     ...(base as unknown as Application<Db, Client, Op>),
     configure: (random) => ({ activation: pick(random, ['automatic', 'manual'] as const) }),
-    async open(env, { members, release, activation }, run) {
+    async open(env, { members, release, activation, allowReplayMismatch = false }, run) {
       const { id, storage, clock, transport } = env;
       const observer = observerOf(run);
       const { probe, log, onSnapshotChunk } = observer.attach(env);
@@ -30,6 +30,7 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
         id,
         members: addressesOf(members),
         activation,
+        allowReplayMismatch,
         log,
         nodeOptions: NODE_OPTIONS,
         timeoutMs: 5_000,
@@ -43,8 +44,11 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
       });
       return serviceOf(member, await observer.repairs.start(env, member, protocol, onSnapshotChunk)) as unknown as Db;
     },
-    // A repair is reported until the member restarts.
-    isExpectedWarning: (id, code, run) => code === 'state-replaced' && observerOf(run).repairs.replaced.has(id),
+    // A repair, and a replay that the operator has accepted, are reported until the member restarts.
+    isExpectedWarning(id, code, run) {
+      const { accepted, replaced } = observerOf(run).repairs;
+      return (code === 'state-replaced' && replaced.has(id)) || (code === 'replay-mismatch' && accepted.has(id));
+    },
     refusals: ['replay-mismatch'],
     workloads: [containment],
     // All episodes start from the original release, so a run has only one.
