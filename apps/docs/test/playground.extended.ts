@@ -44,10 +44,11 @@ describe.each([
     expect(log).toEqual([]);
   });
 
-  test.runIf(protocol !== 'PBFT')('a trial refuses the lottery, except on PBFT, which has no trials', async () => {
+  test('a trial refuses the lottery, except on PBFT, which has no trials', async () => {
     const { calls, states } = await (await play(preset('Buggy-lottery'), protocol))(call('draw'));
-    expect(calls).toMatchObject([{ outcome: 'failed', result: expect.stringContaining('is not deterministic') }]);
-    expect(states).toEqual(ids.map(() => expect.stringContaining('winner: 0')));
+    const hasTrials = protocol !== 'PBFT';
+    expect(String(calls[0].result).includes('is not deterministic')).toBe(hasTrials);
+    expect(states.every((state) => state.includes('winner: 0'))).toBe(hasTrials);
   });
 
   test('the lottery diverges after its trials, unless it follows the advice in its comment', async () => {

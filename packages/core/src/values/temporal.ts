@@ -67,7 +67,7 @@ export function temporalText(value: object, name: TemporalClass): string {
  * @throws Error if the text is malformed, or if this runtime lacks `Temporal`, the time zone or the calendar.
  */
 export function temporalFrom(text: string, name: TemporalClass): object {
-  const { Temporal } = globalThis as { Temporal?: Constructors };
+  const { Temporal } = globalThis as unknown as { Temporal?: Constructors };
   if (Temporal === undefined) {
     throw new TypeError(`A ${name} cannot be decoded, because this runtime has no Temporal. Use one that has it.`);
   }
