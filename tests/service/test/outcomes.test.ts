@@ -1,5 +1,6 @@
 /** A call is applied at most once. `NotApplied` promises that it never will be, and `OutcomeUnknown` promises nothing. */
 import { describe, expect, test } from 'vitest';
+import { NO_MAJORITY } from '../../../packages/core/src/replicated/wire-format.ts';
 import { gate, type Interceptor, PROTOCOL_NAMES, RequestFailed, refusal, type Scenario, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
 
@@ -165,6 +166,18 @@ describe.each(PROTOCOL_NAMES)("a client's call on %s", (protocol) => {
     s.faults.intercept = (request, deliver) => (request.type === 'submit' ? loseReply(request, deliver) : deliver());
     expect(await outcomeOf(s, client.with(QUICK).call.add(1))).toBe('NotApplied timeout');
     expect(await s.run(s.member('n1').query.count())).toBe(0);
+  });
+
+  test('a divergence after a lost reply to the opening of a session leaves the call not applied', async () => {
+    const s = await scenario(protocol);
+    const client = await s.connect();
+    let submits = 0;
+    s.faults.intercept = (request, deliver) => {
+      if (request.type !== 'submit') return deliver();
+      return submits++ === 0 ? loseReply(request, deliver) : refusal('unavailable', `${NO_MAJORITY} Repair them.`);
+    };
+    const error = await s.run(client.call.add(1).catch((thrown) => thrown));
+    expect(error).toMatchObject({ name: 'NotApplied', code: 'diverged', message: `${NO_MAJORITY} Repair them.` });
   });
 
   test('a query whose replies are lost is not applied, rather than unknown', async () => {

@@ -176,7 +176,7 @@ export class OutcomeUnknown extends BrandedError {
   readonly code: OutcomeUnknownCode;
 
   constructor(code: OutcomeUnknownCode, message: string) {
-    super(`${message}. The command may or may not be applied.`);
+    super(`${message}.${MAY_BE_APPLIED}`);
     this.code = code;
   }
 }
@@ -314,3 +314,9 @@ export class StartupFailed extends BrandedError {
 
 /** Returns the message of anything that was thrown. */
 export const messageOf = (error: unknown): string => (isError(error) ? error.message : String(error));
+
+const MAY_BE_APPLIED = ' The command may or may not be applied.';
+
+/** Returns the refusal of a call that was not sent, because the members diverged while its session was being opened. */
+export const divergedBeforeSending = ({ message }: OutcomeUnknown): NotApplied =>
+  new NotApplied('diverged', message.replace(MAY_BE_APPLIED, ''));
