@@ -223,7 +223,10 @@ export class Operator<M extends Member = Member, C = unknown> {
     if (problem !== null) throw new Error(problem);
   }
 
-  /** A probe is repeated only if a burst has filled its queue, or if an earlier injected I/O error ends its process. */
+  /**
+   * A probe is repeated only if a burst has filled its queue, if an earlier injected I/O error ends its process, or if it has
+   * waited for a session that was refused before a repair.
+   */
   private async probe(id: string): Promise<void> {
     const { cluster } = this;
     const endMs = cluster.nowMs() + LIVENESS_MS;
@@ -238,7 +241,7 @@ export class Operator<M extends Member = Member, C = unknown> {
           );
           return true;
         } catch (error) {
-          if (process.env.storage.status().failure === null && !hasCode(error, 'overloaded')) throw error;
+          if (process.env.storage.status().failure === null && !hasCode(error, 'overloaded', 'diverged')) throw error;
           return false;
         }
       });

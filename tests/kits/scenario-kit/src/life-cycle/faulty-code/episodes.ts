@@ -12,6 +12,8 @@ type ServiceOperator = Operator<Db, Client>;
 
 /** After this time, a canary is rolled back as soon as any member complains. */
 const MAX_TRIAL_MS = 6_000;
+/** If no repair has ended a refusal by a digest within this time, the operator accepts that member's replay. */
+const MAX_REFUSAL_MS = 30_000;
 const THREE_STATES = 'all members have different states';
 const EDIT_CASES = {
   refused: 'a member is refused because its replay differs',
@@ -42,17 +44,15 @@ async function untilRecovered(operator: ServiceOperator): Promise<void> {
   const { repairs } = observer;
   const timeoutMs = pick(random, [0, 1_000, 4_000]);
   let nextRequestMs = cluster.nowMs() + timeoutMs;
+  const acceptFromMs = cluster.nowMs() + MAX_REFUSAL_MS;
   observer.remainingCrashes = Math.max(observer.remainingCrashes, 2);
 
   while (!repairs.hasRecovered(cluster.members)) {
     const refused = cluster.members.find((id) => cluster.stopped.has(id));
     const edited = repairs.refusedForDigests().filter((id) => cluster.stopped.has(id));
-    if (2 * edited.length > cluster.members.length) {
-      // A majority has acknowledged edited calls, and a repair needs a majority. The refusal names this remedy.
-      for (const id of edited) {
-        repairs.accepted.add(id);
-        await operator.start(id, { allowReplayMismatch: true });
-      }
+    if (edited.length > 0 && !repairs.isRepairing && cluster.nowMs() > acceptFromMs) {
+      // A repair needs a majority, which the other members cannot form. The refusal names this remedy too.
+      for (const id of edited) await operator.start(id, { allowReplayMismatch: true });
     } else if (repairs.isRepairing) {
       nextRequestMs = cluster.nowMs() + 2_000;
       if (refused !== undefined) await operator.start(refused);

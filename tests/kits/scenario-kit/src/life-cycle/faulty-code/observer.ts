@@ -97,6 +97,8 @@ export class Observer {
     const log = (level: string, message: string, fields: Readonly<Record<string, unknown>>): void => {
       const step = Object.entries(STEPS).find(([start]) => message.startsWith(start))?.[1];
       if (step !== undefined || level !== 'info') env.note('logs', `${message} ${JSON.stringify(fields)}`);
+      // Before any edit, such a warning is unexpected, and fails the run.
+      if (message.endsWith('keeps the different state.') && this.lastEdit > 0) this.repairs.keptReplays.add(id);
       if (step === 'its exclusion') this.onExcluded(id, String(fields['reason']), verdict > 0);
       if (step === 'finding no majority' && this.lastEdit === 0) violated(`${id} stops serving, but no edit has run.`);
       if (step === 'its exclusion' || step === 'finding no majority') {

@@ -37,8 +37,8 @@ export class Repairs<State> {
   readonly refusals = new Map<string, string>();
   /** The members whose running process has replaced its state with a copy. */
   readonly replaced = new Set<string>();
-  /** The members that the operator has started with `allowReplayMismatch`. */
-  readonly accepted = new Set<string>();
+  /** The members whose running process has kept the different result of its replay. */
+  readonly keptReplays = new Set<string>();
   private readonly checks: Checks;
   private readonly random: Random;
   private readonly faultIn: (state: State) => string;
@@ -189,6 +189,7 @@ export class Repairs<State> {
     const repair = this.members.get(id)!.running?.replica.registry().repair;
     this.members.delete(id);
     this.replaced.delete(id);
+    this.keptReplays.delete(id);
     if (repair?.waitingFor.length) this.checks.covered(REPAIR_CASES[repair.from === id ? 'donorCrash' : 'otherCrash']);
   }
 

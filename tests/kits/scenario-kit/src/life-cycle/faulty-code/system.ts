@@ -44,10 +44,10 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
       });
       return serviceOf(member, await observer.repairs.start(env, member, protocol, onSnapshotChunk)) as unknown as Db;
     },
-    // A repair, and a replay that the operator has accepted, are reported until the member restarts.
+    // A repair, and a replay with a different result, are reported until the member restarts.
     isExpectedWarning(id, code, run) {
-      const { accepted, replaced } = observerOf(run).repairs;
-      return (code === 'state-replaced' && replaced.has(id)) || (code === 'replay-mismatch' && accepted.has(id));
+      const { keptReplays, replaced } = observerOf(run).repairs;
+      return (code === 'state-replaced' && replaced.has(id)) || (code === 'replay-mismatch' && keptReplays.has(id));
     },
     refusals: ['replay-mismatch'],
     workloads: [containment],
