@@ -36,7 +36,7 @@ export function withTemporalFollowingDate<A, T>(run: (argument: A) => T, argumen
 function refuseProcessZone(): never {
   // This text becomes a result, so it must not change within a format level.
   throw new TypeError(
-    "A command cannot use the time zone of its process, because members can have different ones. Pass a time zone, as in Temporal.Now.plainDateISO('UTC'), or use Temporal.Now.instant().",
+    "A command cannot use the time zone of its process, because members can have different ones. Pass a time zone, as in Temporal.Now.plainDateISO('UTC'), or use Temporal.Now.instant(). Deploy that correction as a new version of the command.",
   );
 }
 

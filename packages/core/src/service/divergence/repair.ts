@@ -30,6 +30,8 @@ export type RepairContext = SnapshotContext &
     | 'trySystem'
   >;
 
+type Checks = Pick<StateCheck, 'hasMissedCheck' | 'reportTimeoutMs'>;
+
 const POLL_MS = 50;
 /** A new check clears the reports, so all members first get this time to announce the difference. */
 const ANNOUNCEMENT_MS = 500;
@@ -39,7 +41,7 @@ const MAX_BACKOFF_FACTOR = 4;
 export class Repair implements Part {
   readonly intervalMs = 250;
   private readonly context: RepairContext;
-  private readonly checks: Pick<StateCheck, 'reportTimeoutMs'>;
+  private readonly checks: Checks;
   /** Failed steps since the last readmission or choice. They lengthen the timeouts, and select the next donor. */
   private failures = 0;
   private lastError = '';
@@ -47,7 +49,7 @@ export class Repair implements Part {
   private chosen: ChosenRepair | null = null;
   private nextHandoverAtMs = 0;
 
-  constructor(context: RepairContext, checks: Pick<StateCheck, 'reportTimeoutMs'>) {
+  constructor(context: RepairContext, checks: Checks) {
     this.context = context;
     this.checks = checks;
   }
@@ -109,7 +111,7 @@ export class Repair implements Part {
     if (quarantine.isIn('diverged', 'halted', 'overruled')) return false;
     if (quarantine.lacksChosenState) return isDonorReady(registry().repair!);
     if (quarantine.stage === 'replaced') return true;
-    if (quarantine.stage === 'undecided') return !quarantine.isChecked;
+    if (quarantine.stage === 'undecided') return !quarantine.isChecked || this.checks.hasMissedCheck;
     return quarantine.isIn('disputed', 'unverified') && !quarantine.hasVerdict;
   }
 

@@ -13,6 +13,7 @@ import type { Part } from './part.ts';
 import { OVERRIDE, type ReplayVerifier } from './replay-verifier.ts';
 import type { Replica } from './replica.ts';
 import { type RestoreContext, raiseRestoredIndex } from './restored-index.ts';
+import type { StartingCheck } from './starting-check.ts';
 
 type CatchUpContext = RestoreContext &
   Pick<Replica, 'node' | 'quarantine' | 'settings' | 'signal' | 'silenceMs' | 'sync' | 'unlistedPeers'>;
@@ -27,6 +28,7 @@ export interface CatchUpHost {
 }
 
 interface OtherParts {
+  readonly check: StartingCheck;
   readonly floor: FormatFloor;
   readonly levels: Pick<LevelNegotiation, 'tick'>;
   readonly replay: Pick<ReplayVerifier, 'hasAcceptedChange'>;
@@ -47,6 +49,7 @@ export class CatchUp implements Part {
   isCreating = false;
   /** Whether the start is waiting for a repair. */
   awaitsRepair = false;
+  isFinished = false;
   private readonly context: CatchUpContext;
   private readonly host: CatchUpHost;
   private readonly parts: OtherParts;
@@ -65,13 +68,14 @@ export class CatchUp implements Part {
     this.awaitsRepair = false;
     unlistedPeers.dropInitial();
     await this.host.startup.finish();
+    this.isFinished = true;
   }
 
   /** Makes one attempt to catch up and publish this member's commands. Returns whether the member is ready. */
   private async attempt(): Promise<boolean> {
     const { id, clock, quarantine, registry, settings, signal, sync, trySystem } = this.context;
     const { startup, poison, journal, newSessionKey } = this.host;
-    const { floor, replay, rollout } = this.parts;
+    const { check, floor, replay, rollout, startChecks } = this.parts;
     signal.throwIfAborted();
     if (!(await sync())) return false;
 
@@ -114,7 +118,13 @@ export class CatchUp implements Part {
     await rollout?.advance();
     // An undecided member finishes its start, because no other could take the operator's requests.
     const isSettled = quarantine.isIn('undecided') || (!quarantine.isExcluded && (rollout?.isSettled ?? true));
-    return isSettled && memberIn(registry(), id)?.state !== 'joining';
+    if (!isSettled || memberIn(registry(), id)?.state === 'joining') return false;
+    if (!check.isDue) return true;
+
+    // The next attempt waits for the repair, if the check excludes this member.
+    startChecks();
+    await check.attempt();
+    return false;
   }
 
   /** Does the work that a repair needs from the parts that have not started yet. */

@@ -26,6 +26,8 @@ export interface JournalParts {
 }
 
 export class DigestJournal {
+  /** The index of the latest entry that the member has replayed without a record, or 0. */
+  unverifiedIndex = 0;
   private readonly parts: JournalParts;
   /** The records of earlier processes. It is null once the member has caught up, and so has passed all of them. */
   private earlier: DigestRecords | null = null;
@@ -61,9 +63,11 @@ export class DigestJournal {
     return this.earlier === null && (this.unwritten.length > 0 || this.writing !== null);
   }
 
-  /** Whether an earlier process has recorded another digest for this entry. */
+  /** Whether an earlier process has recorded another digest for this entry. It updates `unverifiedIndex`. */
   contradicts(entry: TimedEntry, digest: number): boolean {
-    return (this.earlier?.find(entry) ?? digest) !== digest;
+    const recorded = this.earlier?.find(entry);
+    if (recorded === null) this.unverifiedIndex = entry.index;
+    return (recorded ?? digest) !== digest;
   }
 
   add(entry: TimedEntry, digest: number): void {

@@ -7,7 +7,6 @@ import { type SplitDetector, splitDetectorOf, splitWarnings } from '../cluster/s
 import { Repair } from '../divergence/repair.ts';
 import { configuredMembers, type ServiceNode } from '../protocol.ts';
 import { Rollout } from '../releases/rollout.ts';
-import { checkAcceptedState } from './accepted-state.ts';
 import { CatchUp, type CatchUpHost } from './catch-up.ts';
 import { clockWarnings } from './clock-reset.ts';
 import { runFailover } from './failover.ts';
@@ -26,6 +25,7 @@ import { progressMonitorOf } from './progress-monitor.ts';
 import { ReplayVerifier } from './replay-verifier.ts';
 import type { Replica } from './replica.ts';
 import { ResultEviction } from './result-eviction.ts';
+import { StartingCheck } from './starting-check.ts';
 import { StateCheck } from './state-check.ts';
 
 /** What the parts need from the `Member`, in addition to the replica. */
@@ -73,7 +73,9 @@ export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host
   const mayRunAlarm = (): boolean => lifeCycle.isReady && !quarantine.isExcluded && !alarmPause.isPaused;
   const stateCheck: StateCheck = new StateCheck(replica, () => !catchUp.isCreating);
   const checks = replica.hasStateChecks ? [stateCheck, stateCheck.wait, new Repair(replica, stateCheck)] : [stateCheck];
-  const catchUp = new CatchUp(replica, host, { floor, levels, replay, rollout, startChecks: () => void start(checks) });
+  const check = new StartingCheck(replica, { journal: host.journal, replay, stateCheck });
+  const startChecks = (): void => void start(checks);
+  const catchUp = new CatchUp(replica, host, { check, floor, levels, replay, rollout, startChecks });
 
   const list: (Part | false | null)[] = [
     replay,
@@ -91,9 +93,8 @@ export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host
     membershipCheckOf(replica, host, floor),
     discovery,
     catchUp,
-    // The parts below start once the member has caught up. Only the checks start earlier, if it needs a repair for that.
+    // The parts below start once the member has caught up. Only the checks start earlier, if it needs them for that.
     ...checks,
-    { start: () => (replay.hasAcceptedState ? checkAcceptedState(replica, stateCheck.reportTimeoutMs) : undefined) },
     rollout && { start: () => rollout.finishStart(catchUp.isCreating) },
     heap.isEnabled && heap,
     levels,
