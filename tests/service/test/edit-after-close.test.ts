@@ -191,6 +191,41 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(checkIndexOf(s, 'n1')).toBe(0);
   });
 
+  describe('if a majority has started with an edit, and only the third member has the digest', () => {
+    async function afterEditOnFollowers() {
+      const s = await scenario(protocol, ORIGINAL);
+      const [leader, followers] = [s.leader(), s.followers()];
+      await s.run(s.member(leader).call.keep(1));
+      await s.run(Promise.all(IDS.map(s.crash)));
+      await s.run(Promise.all(followers.map((id) => s.start(id, EDITED))));
+      const states = () => s.run(Promise.all(IDS.map((id) => s.member(id).query.things())));
+      return { s, leader, followers, states };
+    }
+
+    test('the third is refused in spite of their later checks, and the previous code restores the call', async () => {
+      const { s, leader, followers, states } = await afterEditOnFollowers();
+      await s.run(s.member(followers[0]).checkState());
+      expect(await startEdited(s, [leader])).toEqual(['replay-mismatch']);
+
+      await s.run(Promise.all(followers.map(s.crash)));
+      await s.run(Promise.all(IDS.map((id) => s.start(id))));
+      await s.until(() => IDS.every((id) => s.health(id).ready));
+      expect(await states()).toEqual(IDS.map(() => [{ key: 1, tax: 20 }]));
+    });
+
+    test('the third keeps its state with the previous code, and can repair them', async () => {
+      const { s, leader, followers, states } = await afterEditOnFollowers();
+      const start = s.startInBackground(leader);
+      await s.advance(5_000);
+      expect(start.isReady).toBe(false);
+
+      await s.run(Promise.all([s.member(followers[0]).repair({ from: leader }), start.started]));
+      await s.until(() => s.health(leader).warnings.every(({ code }) => code !== 'repair-pending'));
+      await s.until(() => IDS.every((id) => s.health(id).ready));
+      expect(await states()).toEqual(IDS.map(() => [{ key: 1, tax: 20 }]));
+    });
+  });
+
   test('a sole member runs no check at its start', async () => {
     removeSideFiles();
     const s = await scenario(protocol, { ...ORIGINAL, ids: ['n1'] });

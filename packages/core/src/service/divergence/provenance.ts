@@ -1,6 +1,7 @@
 /**
  * Remembers whether a member's state is a *copy*: one that came from a peer, in a snapshot or a repair. A copy agrees with
- * its source even if both are wrong, so its report is no independent evidence.
+ * its source even if both are wrong, so its report is no independent evidence. The same holds for a replay without digests
+ * (`starting-check.ts`), which agrees with every other replay by the same code.
  *
  * Guarantee: the flag is durable before the copied state is. It is cleared only by a later check in which all voters have
  * this member's checksum, or a majority of them has it without counting any copy.

@@ -210,12 +210,15 @@ export class Repair implements Part {
   }
 
   private async readmit(): Promise<void> {
-    const { quarantine } = this.context;
+    const { id, quarantine, registry } = this.context;
     await quarantine.storeMarkers();
     await this.snapshot();
     await quarantine.readmit();
     this.failures = 0;
     this.lastError = '';
+
+    // Another member may need this one's vote for a majority.
+    if (registry().checksums.some((each) => each.id === id && each.standing === 'suspect')) await this.requestCheck();
   }
 
   /** Keeps the state for the operator's choice. After a restart, a nondeterministic command would replay with other results. */

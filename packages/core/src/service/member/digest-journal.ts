@@ -26,8 +26,8 @@ export interface JournalParts {
 }
 
 export class DigestJournal {
-  /** The index of the latest entry that the member has replayed without a record, or 0. */
-  unverifiedIndex = 0;
+  /** The indexes of the first and the last entry that the member has replayed without a record, if any. */
+  unverified: { readonly first: number; readonly last: number } | null = null;
   private readonly parts: JournalParts;
   /** The records of earlier processes. It is null once the member has caught up, and so has passed all of them. */
   private earlier: DigestRecords | null = null;
@@ -63,10 +63,10 @@ export class DigestJournal {
     return this.earlier === null && (this.unwritten.length > 0 || this.writing !== null);
   }
 
-  /** Whether an earlier process has recorded another digest for this entry. It updates `unverifiedIndex`. */
+  /** Whether an earlier process has recorded another digest for this entry. It updates `unverified`. */
   contradicts(entry: TimedEntry, digest: number): boolean {
     const recorded = this.earlier?.find(entry);
-    if (recorded === null) this.unverifiedIndex = entry.index;
+    if (recorded === null) this.unverified = { first: this.unverified?.first ?? entry.index, last: entry.index };
     return (recorded ?? digest) !== digest;
   }
 

@@ -19,6 +19,8 @@ import type { Replica } from './replica.ts';
 type Context = Pick<Replica, 'clock' | 'id' | 'leader' | 'node' | 'silenceMs'>;
 
 const POLL_MS = 5;
+/** With a long election timeout, the wait for a commit must still leave time for the snapshot. */
+const MAX_COMMIT_WAIT_MS = 2_500;
 
 export class LastCalls {
   /** The transport to give to the protocol. */
@@ -42,7 +44,7 @@ export class LastCalls {
     // A leader must keep sending, because its followers wait for the commit index.
     this.isSilent = () => context.leader !== id && hasCallBetween(durableIndex, Number.POSITIVE_INFINITY);
 
-    const commitByMs = clock.now() + silenceMs / 2;
+    const commitByMs = clock.now() + Math.min(silenceMs / 2, MAX_COMMIT_WAIT_MS);
     while (node.health().live && interruptionOf(clock, deadline) === null) {
       const { appliedIndex = 0, commitIndex, chosenIndex = 0 } = node.status();
       const acknowledged = context.leader === id ? Number.POSITIVE_INFINITY : durableIndex;

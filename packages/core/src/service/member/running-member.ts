@@ -59,7 +59,7 @@ export function runningMemberOf<N extends ServiceNode>(replica: Replica<N>, host
   const start = partStarter(replica.tasks);
 
   // A part is built here if something else refers to it, and otherwise in the list.
-  const replay = new ReplayVerifier(replica);
+  const replay = new ReplayVerifier(replica, host.journal);
   const discovery = new PeerDiscovery(replica, () => startup.record.peers);
   const splits = splitDetectorOf(replica, startup.record);
   const removals = new PendingRemovals(replica, channels.channel('removal'));

@@ -2,6 +2,9 @@
  * The state check at the end of a start. A member has no digests of the calls that it missed, so it cannot tell whether its
  * present code has changed them. Unless a check in its log covers those calls, it runs one before it serves.
  *
+ * After a crash, it may also lack the digest of a call that it has stored. Its state then counts as a copy until a check
+ * confirms it (`provenance.ts`). Every majority has a member that stored the call, so none can overrule the only digest.
+ *
  * The check also records a state that `allowReplayMismatch` has accepted. A start verifies only the latest check that has
  * reports, so the next one does not need that option again.
  */
@@ -18,7 +21,7 @@ type Context = Pick<
 >;
 
 interface OtherParts {
-  readonly journal: Pick<DigestJournal, 'unverifiedIndex'> | null;
+  readonly journal: Pick<DigestJournal, 'unverified'> | null;
   readonly replay: Pick<ReplayVerifier, 'hasAcceptedState'>;
   readonly stateCheck: Pick<StateCheck, 'reportTimeoutMs'>;
 }
@@ -33,23 +36,30 @@ const POLL_MS = 5;
 export class StartingCheck {
   private readonly context: Context;
   private readonly parts: OtherParts;
+  /** The end of the log at the member's start. */
+  private readonly storedIndex: number;
   private attempts = 0;
   private hasVerdict = false;
 
   constructor(context: Context, parts: OtherParts) {
     this.context = context;
     this.parts = parts;
+    this.storedIndex = context.node.status().lastIndex ?? 0;
   }
 
   /** Whether the start needs another attempt. The quarantine acts on the verdict. */
   get isDue(): boolean {
     if (this.hasVerdict || this.attempts === WAIT_SHARES.length || this.context.quarantine.isExcluded) return false;
-    return this.parts.replay.hasAcceptedState || this.hasUnverifiedCalls;
+    return this.parts.replay.hasAcceptedState || this.unverifiedIndex > 0;
   }
 
   /** Runs a check, and waits for its verdict. */
   async attempt(): Promise<void> {
     const { id, clock, machine, quarantine, signal, trySystem } = this.context;
+    const { unverifiedIndex } = this;
+    if (unverifiedIndex > 0 && (this.parts.journal?.unverified?.first ?? 0) <= this.storedIndex) {
+      await quarantine.provenance.markCopied(unverifiedIndex).catch(() => undefined); // The repair retries it.
+    }
     if (!(await trySystem({ type: 'check' }))) return;
 
     const endMs = clock.now() + WAIT_SHARES[this.attempts]! * this.parts.stateCheck.reportTimeoutMs;
@@ -61,9 +71,13 @@ export class StartingCheck {
     this.attempts++;
   }
 
-  private get hasUnverifiedCalls(): boolean {
+  /** The index of the latest call that only a new check can verify, or 0. */
+  private get unverifiedIndex(): number {
     const { machine, node, quarantine, runner, settings } = this.context;
-    if (runner === null || settings.checkIntervalMs === 0 || configuredMembers(node).length === 1) return false;
-    return (this.parts.journal?.unverifiedIndex ?? machine.commandIndex) > quarantine.agreedAt;
+    if (runner === null || settings.checkIntervalMs === 0 || configuredMembers(node).length === 1) return 0;
+
+    const { journal } = this.parts;
+    const index = journal === null ? machine.commandIndex : (journal.unverified?.last ?? 0);
+    return index > quarantine.agreedAt ? index : 0;
   }
 }
