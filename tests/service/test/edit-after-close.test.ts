@@ -205,7 +205,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     test('the third is refused in spite of their later checks, and the previous code restores the call', async () => {
       const { s, leader, followers, states } = await afterEditOnFollowers();
       await s.run(s.member(followers[0]).checkState());
-      expect(await startEdited(s, [leader])).toEqual(['replay-mismatch']);
+      await expect(s.run(s.start(leader, EDITED))).rejects.toThrow(/"keep".*already serves.*aside.*previous code/);
 
       await s.run(Promise.all(followers.map(s.crash)));
       await s.run(Promise.all(IDS.map((id) => s.start(id))));
@@ -223,6 +223,44 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
       await s.until(() => s.health(leader).warnings.every(({ code }) => code !== 'repair-pending'));
       await s.until(() => IDS.every((id) => s.health(id).ready));
       expect(await states()).toEqual(IDS.map(() => [{ key: 1, tax: 20 }]));
+    });
+  });
+
+  describe('if a follower has crashed, and the others have closed with a call in flight and started with an edit', () => {
+    async function afterRefusal() {
+      const s = await scenario(protocol, ORIGINAL);
+      const [leader, [crashed, closed]] = [s.leader(), s.followers()];
+      await s.run(s.member(leader).call.keep(1));
+      await s.advance(200);
+      await s.run(s.crash(crashed));
+      s.faults.isLost = ({ from }) => from === closed;
+      void s.member(leader).call.keep(2).catch(ignore);
+      await s.advance(20);
+      await s.run(close(s, [leader, closed]));
+      s.heal();
+      await startEdited(s, [leader, closed]);
+      return { s, crashed, others: [leader, closed] };
+    }
+
+    test('all can return to the previous code if no call has run since', async () => {
+      const { s, others } = await afterRefusal();
+      await s.run(Promise.all(others.map(s.crash)));
+      await s.run(Promise.all(IDS.map((id) => s.start(id))));
+      await s.until(() => IDS.every((id) => s.health(id).ready));
+      for (const id of IDS) expect(taxesOf(await s.run(s.member(id).query.things()), [1, 2])).toEqual(ORIGINAL_TAX);
+    });
+
+    test('the previous code is refused if it would change a new call, and the remedy keeps all calls', async () => {
+      const { s, crashed, others } = await afterRefusal();
+      await s.run(s.member(others[0]).call.keep(3));
+      await s.run(s.member(others[0]).checkState());
+      await s.run(Promise.all(others.map(s.crash)));
+      const starts = others.map((id) => s.startInBackground(id).started);
+      await expect(s.run(Promise.race(starts))).rejects.toThrow('Run the previous code');
+
+      await s.wipe(crashed);
+      await s.run(Promise.all(others.map(s.crash)));
+      for (const things of await startEdited(s, IDS)) expect(things.map(({ tax }) => tax)).toEqual([20, 25, 25]);
     });
   });
 

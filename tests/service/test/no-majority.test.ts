@@ -110,6 +110,26 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     expect(await s.counts()).toEqual([11, 11]);
   });
 
+  test('a snapshot during the wait for a third report keeps the entries that the other member needs', async () => {
+    const s = await withFees([0, 1, 1], protocol);
+    await s.run(s.crash('n3'));
+    await s.add(10);
+    await s.until(() => s.replica('n1')!.registry().checksums.length === 2);
+    await s.run(s.member('n1').snapshot());
+    await s.untilRefusing(['n1']);
+    await s.run(s.crash('n2'));
+
+    await s.run(Promise.all([s.start('n1', withFee(0)), s.start('n2', withFee(1))]));
+    await s.run(
+      s
+        .member('n1')
+        .repair({ from: 'n1' }, { timeoutMs: 1_000 })
+        .catch(() => undefined),
+    );
+    await s.untilReady(['n1', 'n2']);
+    expect(await s.counts(['n1', 'n2'])).toEqual([10, 10]);
+  });
+
   test('two members that differ refuse after the report timeout, until the third returns and agrees', async () => {
     const s = await withFees([0, 0, 2], protocol);
     await s.run(s.crash('n2'));

@@ -128,6 +128,12 @@ export class Quarantine {
     return this.isIn('serving', 'disputed') && !this.isExempt && this.verdict() === null;
   }
 
+  /** Whether the voters' reports differ, so that this member will be `undecided` unless another report arrives. */
+  get awaitsMajority(): boolean {
+    const { node, registry } = this.context;
+    return this.needsMajority && differ(tally(registry(), node).reports);
+  }
+
   /** Whether a check has hashed the state since the member's start, or its latest replacement. */
   get isChecked(): boolean {
     return this.own !== null && this.own.checksums.length > 0;
@@ -199,8 +205,13 @@ export class Quarantine {
     const { node, registry } = this.context;
     const { reports, majority } = tally(registry(), node);
     if (majority.length > 0 || !this.needsMajority || !(this.isExcluded || differ(reports))) return;
+    this.markDisputed(registry().checkIndex);
+  }
+
+  /** Excludes the member until a new check has judged its state. It keeps its vote. */
+  markDisputed(index: number): void {
     this.own = null;
-    this.exclude('disputed', registry().checkIndex, this.disputed);
+    this.exclude('disputed', index, this.disputed);
   }
 
   /** Records this member's result of a state check. */

@@ -145,7 +145,7 @@ export function localStateOf(
   });
 
   const replaceable = new ReplaceableMachine(stall.observe(machine), quarantine, () =>
-    guardCompaction({ family, quarantine, trySystem: (command) => replica()!.trySystem(command) }),
+    guardCompaction({ family, quarantine, signal, trySystem: (command) => replica()!.trySystem(command) }),
   );
   const state = { runner, machine, replaceable, checks, quarantine, stall, liveQueries };
   return {

@@ -66,7 +66,6 @@ export class StartingCheck {
     const isOver = (): boolean => quarantine.hasVerdict && machine.registry.checksums.some((each) => each.id === id);
     while (!isOver() && clock.now() < endMs && !signal.aborted) await pause(clock, POLL_MS, signal);
 
-    signal.throwIfAborted();
     this.hasVerdict = isOver();
     this.attempts++;
   }
