@@ -114,7 +114,7 @@ async function request(
   throw inputError(`refused: ${showText(answer.message ?? answer.outcome, 400)}`);
 }
 
-const NOTES = { independent: '', copy: 'copied from another member', suspect: 'has failed a check' };
+const NOTES = { independent: '', copy: 'copied, or replayed unverified', suspect: 'has failed a check' };
 
 const idsText = (ids: readonly string[]): string => ids.map((id) => showText(id)).join(', ');
 

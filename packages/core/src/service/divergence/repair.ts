@@ -210,16 +210,12 @@ export class Repair implements Part {
   }
 
   private async readmit(): Promise<void> {
-    const { id, quarantine, registry } = this.context;
+    const { quarantine } = this.context;
     await quarantine.storeMarkers();
     await this.snapshot();
     await quarantine.readmit();
     this.failures = 0;
     this.lastError = '';
-
-    // Another member may need this one's vote for a majority. During an operator's repair, each requests its own check.
-    const hadNoVote = registry().checksums.some((each) => each.id === id && each.standing === 'suspect');
-    if (hadNoVote && this.chosen === null) await this.requestCheck();
   }
 
   /** Keeps the state for the operator's choice. After a restart, a nondeterministic command would replay with other results. */

@@ -378,3 +378,13 @@ describe('an attempt to repair', () => {
     expect(await attempt(member)).toBe(steps);
   });
 });
+
+test.each([
+  ['a b -', true],
+  ['a - -', false],
+  ['a b a', false],
+])('with the reports "%s", a member awaits a majority: %s', (reports, expected) => {
+  const { quarantine, check } = memberWith();
+  check(reports);
+  expect(quarantine.awaitsMajority).toBe(expected);
+});
