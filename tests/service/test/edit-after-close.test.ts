@@ -205,7 +205,9 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     test('the third is refused in spite of their later checks, and the previous code restores the call', async () => {
       const { s, leader, followers, states } = await afterEditOnFollowers();
       await s.run(s.member(followers[0]).checkState());
-      await expect(s.run(s.start(leader, EDITED))).rejects.toThrow(/"keep".*already serves.*aside.*previous code/);
+      await expect(s.run(s.start(leader, EDITED))).rejects.toThrow(
+        /"keep".*already acknowledged.*aside.*previous code/,
+      );
 
       await s.run(Promise.all(followers.map(s.crash)));
       await s.run(Promise.all(IDS.map((id) => s.start(id))));
