@@ -35,6 +35,9 @@ export type Reply =
   | { readonly type: 'result'; readonly view: number; readonly bytes: Uint8Array }
   | { readonly type: 'later' | 'refused'; readonly view: number; readonly reason: string };
 
+/** The reason with which a replica refuses a bundle that it has executed. It holds the results for the client's retries. */
+export const RESULTS_TOO_LARGE = 'results-too-large';
+
 const VERSION = 1;
 const KINDS = ['result', 'later', 'refused'] as const;
 const MAX_REASON_BYTES = 1_000;

@@ -6,7 +6,14 @@ import { isDecodeError, type OptionNames, outOfRange, resolveOptions, unreachabl
 import { type RequestReply, requestReply, type WatchedTransport } from '@dsys/transport';
 import { requestDigest } from '../authentication/digest.ts';
 import { PROBE_TIMESTAMP } from '../clients/probe.ts';
-import { encodeReply, encodeResults, MAX_RESULTS_BYTES, type Reply, watchedEpoch } from '../clients/wire-format.ts';
+import {
+  encodeReply,
+  encodeResults,
+  MAX_RESULTS_BYTES,
+  RESULTS_TOO_LARGE,
+  type Reply,
+  watchedEpoch,
+} from '../clients/wire-format.ts';
 import type { Cluster } from '../cluster.ts';
 import { decodeRequests } from '../codec/bundles.ts';
 import { encodeAs, TRANSITION } from '../codec/reconfiguration.ts';
@@ -146,7 +153,7 @@ export function serveClients(
     }
 
     for (const [i, request] of requests.entries()) large.put(digestOf(request), results[i]!);
-    return { type: 'refused', view, reason: 'results-too-large' };
+    return { type: 'refused', view, reason: RESULTS_TOO_LARGE };
   }
 
   const calls: RequestReply = requestReply(transport, {

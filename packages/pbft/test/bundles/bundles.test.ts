@@ -162,13 +162,26 @@ describe('a client with concurrent requests', () => {
     await expectExecuted(c, await proposeAll(client, operations));
   });
 
-  test('gets results that exceed both one reply and the reply cache', { tags: 'extended' }, async () => {
-    class Verbose extends Ledger {
-      override apply(entries: Parameters<Ledger['apply']>[0]) {
-        return super.apply(entries).map((line) => bytes(textOf(line).padEnd(450_000))); // Ten exceed the recent results too.
-      }
+  class Verbose extends Ledger {
+    override apply(entries: Parameters<Ledger['apply']>[0]) {
+      return super.apply(entries).map((line) => bytes(textOf(line).padEnd(450_000))); // Ten exceed the recent results too.
     }
+  }
+
+  test('gets results that exceed both one reply and the reply cache', { tags: 'extended' }, async () => {
     const { c, client } = await start(() => ({ stateMachine: new Verbose() }));
+    await expectExecuted(c, await proposeAll(client, operations));
+  });
+
+  test('gets such results if a backup holds them later than the primary', async () => {
+    const { c, client } = await start(() => ({ stateMachine: new Verbose() }));
+    const backup = c.nodes.get('n2')!;
+    const requestInTurn = backup.requestInTurn.bind(backup);
+    vi.spyOn(backup, 'requestInTurn').mockImplementationOnce(async (...call) => {
+      const result = await requestInTurn(...call);
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      return result;
+    });
     await expectExecuted(c, await proposeAll(client, operations));
   });
 
