@@ -195,7 +195,7 @@ describe('a replay', () => {
       [...reports].map((checksum, i) => ({ id: `m${i}`, checksum, standing: 'independent' })),
     );
     const { sender } = scriptedNetwork(() => ({ type: 'repair', isAwaited: false }));
-    return new ReplayVerifier(Object.assign(replica, { sender }) as never);
+    return new ReplayVerifier(Object.assign(replica, { sender }) as never, null);
   }
 
   test.each([
