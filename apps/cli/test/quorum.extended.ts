@@ -48,6 +48,8 @@ async function start(id: string, how: 'bootstrap' | 'join'): Promise<void> {
     transport: network.join(id),
     storage: await openLog(join(folder, id), { segmentBytes: 1 << 20, idleMs: 0 }),
     requestTimeoutMs: 400,
+    // On a busy machine, a slow flush would make `status` exit with 1.
+    limits: { warnFlushMs: PATIENT.timeout, slowFlushMs: PATIENT.timeout, hungFlushMs: PATIENT.timeout },
   });
   const server = createServer(operatorListener(node));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -69,7 +71,7 @@ const quorum = (command: string, ...more: string[]) =>
 test('add, replace, ring and inspect work on a running store', async () => {
   await running[0]!.node.put('cart/1', new Uint8Array(3), { w: 3 });
   const status = await quorum('status');
-  expect([status.code, status.err]).toEqual([0, '']);
+  expect([status.code, status.err], status.out).toEqual([0, '']);
   expect(status.out).toContain('store carts: n1, n2, n3\n');
   expect(status.out).toMatch(/n2 +1 +– +1 +0 +0 % +ready/);
 
