@@ -1,5 +1,6 @@
 /** With a small heap, the built command refuses a large input, where V8 would abort the process. */
 import { spawnSync } from 'node:child_process';
+import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { file } from './dsys.ts';
@@ -7,8 +8,10 @@ import { file } from './dsys.ts';
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
 const linesOf = (length: number, line: (i: number) => string) => Array.from({ length }, (_, i) => line(i)).join('\n');
 
-function withHeap(mebibytes: number, ...args: string[]) {
-  const env = { ...process.env, NODE_OPTIONS: `--max-old-space-size=${mebibytes}` };
+const withHeap = (mebibytes: number, ...args: string[]) => withFlag(`--max-old-space-size=${mebibytes}`, ...args);
+
+function withFlag(flag: string, ...args: string[]) {
+  const env = { ...process.env, NODE_OPTIONS: flag };
   return spawnSync(process.execPath, [cli, ...args], { env, encoding: 'utf8', stdio: ['ignore', 'ignore', 'pipe'] });
 }
 
@@ -34,6 +37,13 @@ test.each([
   const { status, stderr } = withHeap(24, ...args);
   expect([status, stderr]).toEqual([3, expect.stringMatching(/too large for the heap of 24 MiB.*size=96/s)]);
   expect(withHeap(96, ...args).status).toBe(0);
+});
+
+test('a heap that is set as a percentage of the memory refuses a history too', () => {
+  const percentage = (100 * 24 * 2 ** 20) / Math.min(totalmem(), process.constrainedMemory() || totalmem());
+  const history = file('long.ndjson', linesOf(100_000, write));
+  const { status, stderr } = withFlag(`--max-old-space-size-percentage=${percentage}`, 'check', history);
+  expect([status, stderr]).toEqual([3, expect.stringContaining('too large for the heap of 24 MiB')]);
 });
 
 test('a search that fills the heap is undecided', () => {

@@ -1,4 +1,5 @@
 /** Refuses work that would exhaust the JavaScript heap. V8 would abort the process, which cannot be caught. */
+import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { inputError } from './exit.ts';
 
@@ -13,7 +14,12 @@ const PROMOTION_BYTES = 16 * 2 ** 20;
  */
 function limitBytes(): number {
   const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ');
-  const oldSpaceMiB = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
+  const lastValueOf = (flag: RegExp): number => Number([...flags.matchAll(flag)].at(-1)?.[1]);
+
+  const percentage = lastValueOf(/--max[-_]old[-_]space[-_]size[-_]percentage[= ]+"?([^\s"]+)/g);
+  if (percentage > 0) return (Math.min(totalmem(), process.constrainedMemory() || totalmem()) * percentage) / 100;
+
+  const oldSpaceMiB = lastValueOf(/--max[-_]old[-_]space[-_]size="?(\d+)/g);
   return oldSpaceMiB > 0 ? oldSpaceMiB * 2 ** 20 : getHeapStatistics().heap_size_limit;
 }
 
