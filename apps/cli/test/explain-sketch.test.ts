@@ -52,7 +52,7 @@ test('a HyperLogLog of PostgreSQL, as bytes and as psql shows it', async () => {
   const sketch = PostgresHyperLogLog.create();
   sketch.addMany(keys);
   const bytes = sketch.toBytes();
-  const text = `\\x${Buffer.from(bytes).toString('hex')}\n`;
+  const text = `\\x${bytes.toHex()}\n`;
   for (const path of [file('pg.bin', bytes), file('pg.txt', text)]) {
     const found = await explained(path);
     expect(found['format']).toBe('a HyperLogLog of PostgreSQL (postgresql-hll)');

@@ -166,9 +166,7 @@ describe('input that is not a sketch', () => {
     expect(explain(bytesOfHex('\\x118b7f')).count.estimate).toBe(0);
     expect(() => bytesOfHex('xyz')).toThrow('not hexadecimal');
     expect(BloomFilter.create({ layout: 'split-block', bitCount: 256 }).toBytes()).toEqual(
-      new Uint8Array(
-        bytesOfHex(Buffer.from(BloomFilter.create({ layout: 'split-block', bitCount: 256 }).toBytes()).toString('hex')),
-      ),
+      new Uint8Array(bytesOfHex(BloomFilter.create({ layout: 'split-block', bitCount: 256 }).toBytes().toHex())),
     );
   });
 });

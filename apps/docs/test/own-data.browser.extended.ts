@@ -128,7 +128,7 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
   test('Explain describes our own sketches, and hides the earlier blob if it refuses one', async () => {
     const { page, close } = await open('demos/explain/');
     async function read(bytes: Uint8Array): Promise<string> {
-      await page.getByLabel('Or hexadecimal').fill(Buffer.from(bytes).toString('hex'));
+      await page.getByLabel('Or hexadecimal').fill(bytes.toHex());
       await page.keyboard.press('Enter');
       return textOf(page, '.kit-sentence');
     }

@@ -17,7 +17,7 @@ const made = (
   for (const key of keys) filter.add(key);
   return filter;
 };
-const bytesOf = (filter: BloomFilter): string => Buffer.from(filter.toBytes()).toString('hex');
+const bytesOf = (filter: BloomFilter): string => filter.toBytes().toHex();
 
 test('multiplyHigh returns the upper half of the product for every filter size', async () => {
   const places = (hash: number, count: number): void => {

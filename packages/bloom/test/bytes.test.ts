@@ -5,14 +5,12 @@ import { BloomFilter } from '../src/index.ts';
 import { kinds } from './samples.ts';
 import { fileOf, jsonOf, keysOf } from './support.ts';
 
-const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes, samples }) => {
   const laws = codecLaws({
     encode: (filter: (typeof samples)[string]) => filter.toBytes(),
     decode: fromBytes,
     samples: Object.values(samples),
-    equal: (a, b) => hexOf(a.toBytes()) === hexOf(b.toBytes()),
+    equal: (a, b) => a.toBytes().toHex() === b.toBytes().toHex(),
     checksummed: true,
     inside: insideEnvelope,
   });
@@ -23,7 +21,7 @@ describe.each(Object.entries(kinds))('bytes of the kind %s', (kind, { fromBytes,
       const bytes = filter.toBytes();
       expect(peekEnvelope(bytes)).toMatchObject({ kind, version: 1 });
       const { payload } = openEnvelope(bytes, { kind, versions: [1], maxBytes: 1e6 });
-      expect(hexOf(payload.subarray(0, 10))).toBe('01000000000000000001');
+      expect(payload.subarray(0, 10).toHex()).toBe('01000000000000000001');
     }
   });
 
@@ -56,11 +54,11 @@ describe.each(Object.entries(jsonOf('frozen/v1.json') as Record<string, { kind: 
     test('is decoded correctly', () => {
       const filter = kinds[kind]!.fromBytes(bytes);
       expect(keysOf(keys).every((key) => filter.has(key))).toBe(true);
-      expect(hexOf(filter.toBytes())).toBe(hexOf(bytes));
+      expect(filter.toBytes().toHex()).toBe(bytes.toHex());
     });
 
     test('is reproduced bit for bit', () => {
-      expect(hexOf(kinds[kind]!.samples[name]!.toBytes())).toBe(hexOf(bytes));
+      expect(kinds[kind]!.samples[name]!.toBytes().toHex()).toBe(bytes.toHex());
     });
   },
 );
@@ -75,15 +73,15 @@ describe('a filter over bytes', () => {
 
   test('is a copy by default, and a view on request', () => {
     const bytes = filter.toBytes();
-    const before = hexOf(bytes);
+    const before = bytes.toHex();
     BloomFilter.fromBytes(bytes).add('another');
-    expect(hexOf(bytes)).toBe(before);
+    expect(bytes.toHex()).toBe(before);
     const view = BloomFilter.fromBytes(bytes, { view: true });
     expect(view.words.buffer).toBe(bytes.buffer);
     expect(view.words.byteOffset).toBe(32);
     view.add('another');
-    expect(hexOf(bytes)).not.toBe(before);
-    expect(hexOf(view.toBytes())).not.toBe(hexOf(bytes)); // its checksum is right again
+    expect(bytes.toHex()).not.toBe(before);
+    expect(view.toBytes().toHex()).not.toBe(bytes.toHex()); // its checksum is right again
   });
 
   test('that are misaligned can be copied, but not viewed', () => {

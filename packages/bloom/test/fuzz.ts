@@ -102,10 +102,9 @@ export function fuzz(runs: number, seed: number): { taken: number } {
       taken++;
     } catch (error) {
       if (!isDecodeError(error))
-        throw new Error(
-          `${target.name}, run ${run} of seed ${seed}: ${String(error)} for ${Buffer.from(bytes).toString('hex')}`,
-          { cause: error },
-        );
+        throw new Error(`${target.name}, run ${run} of seed ${seed}: ${String(error)} for ${bytes.toHex()}`, {
+          cause: error,
+        });
     }
   }
   return { taken };

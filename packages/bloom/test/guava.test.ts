@@ -41,7 +41,7 @@ describe.each(jsonOf('vectors/guava/guava.json') as Truth[])('the filter $name t
     const { expectedInsertions, fpp } = truth;
     const filter = GuavaBloomFilter.create({ expectedInsertions, fpp });
     for (const key of added[truth.name]!) filter.add(key);
-    expect(Buffer.from(filter.toBytes()).toString('hex')).toBe(Buffer.from(bytes).toString('hex'));
+    expect(filter.toBytes().toHex()).toBe(bytes.toHex());
   });
 });
 

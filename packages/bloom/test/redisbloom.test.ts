@@ -12,7 +12,7 @@ const dump: RedisBloomChunk[] = truth!.scandump.map(({ iter, file }) => ({
   data: fileOf(`vectors/redis/${file}`),
 }));
 const plain = (chunks: Iterable<RedisBloomChunk>): unknown =>
-  [...chunks].map(({ iterator, data }) => ({ iterator, data: Buffer.from(data).toString('hex') }));
+  [...chunks].map(({ iterator, data }) => ({ iterator, data: data.toHex() }));
 
 describe('a filter that RedisBloom dumped', () => {
   test('contains every key, with the same false positives', () => {

@@ -80,7 +80,7 @@ describe('a scalable filter', () => {
 describe.each([4, 8] as const)('a counting filter with counters of %d bits', (counterBits) => {
   const create = (): CountingBloomFilter =>
     CountingBloomFilter.forItems({ expected: 200, falsePositiveRate: 0.01, counterBits });
-  const bytesOf = (filter: CountingBloomFilter): string => Buffer.from(filter.toBytes()).toString('hex');
+  const bytesOf = (filter: CountingBloomFilter): string => filter.toBytes().toHex();
 
   test('has what was added and not removed, and after all is removed it is empty', async () => {
     await holds(

@@ -4,7 +4,6 @@ import { codecLaws } from '@dsys/codec/testing';
 import { describe, expect, test } from 'vitest';
 import { readHead, writeHead } from '../src/formats/binary.ts';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
-import { hexOf } from './properties.ts';
 import { samples } from './samples.ts';
 import { codecs } from './serializable.ts';
 
@@ -18,7 +17,7 @@ const frozen = (name: string): Uint8Array =>
 
 describe('version 1 is frozen', () => {
   test.each(Object.keys(samples) as (keyof typeof samples)[])('%s is written unchanged', (name) => {
-    expect(hexOf(samples[name]().toBytes())).toBe(hexOf(frozen(name)));
+    expect(samples[name]().toBytes().toHex()).toBe(frozen(name).toHex());
   });
 
   test('the fixtures are decoded correctly', () => {
@@ -84,7 +83,7 @@ describe('header validation', () => {
     const writer = new ByteWriter();
     writeHead(writer);
     const head = writer.finish();
-    expect(hexOf(head)).toBe('01000000000000000001');
+    expect(head.toHex()).toBe('01000000000000000001');
     expect(() => readHead(new ByteReader(head))).not.toThrow();
   });
 });

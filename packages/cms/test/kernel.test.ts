@@ -1,7 +1,6 @@
 import { withHashKernel } from '@dsys/hash/batch';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { CountMinSketch } from '../src/index.ts';
-import { hexOf } from './properties.ts';
 
 /** The bytes of sketches fed in batches of every size up to a few, and past the module's room. */
 function fed(width: number): string[] {
@@ -11,7 +10,7 @@ function fed(width: number): string[] {
     sketch.addMany(keys);
     const found = [...sketch.countMany(keys)];
     expect(found).toEqual(keys.map((key) => sketch.count(key).estimate));
-    return hexOf(sketch.toBytes());
+    return sketch.toBytes().toHex();
   });
 }
 
@@ -56,6 +55,6 @@ describe('where there is no WebAssembly', () => {
     const fresh = await import('../src/index.ts');
     const sketch = fresh.CountMinSketch.create({ width: 1000, depth: 4 });
     sketch.addMany(Array.from({ length: 5000 }, (__, i) => `key:${i}`));
-    expect(hexOf(sketch.toBytes())).toBe(expected.at(-1));
+    expect(sketch.toBytes().toHex()).toBe(expected.at(-1));
   });
 });

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
-import { anyKey, anyStream, hexOf, holds, trueCounts } from './properties.ts';
+import { anyKey, anyStream, holds, trueCounts } from './properties.ts';
 
 const anyShape = fc.record({ width: fc.integer({ min: 1, max: 40 }), depth: fc.integer({ min: 1, max: 5 }) });
 
@@ -19,14 +19,15 @@ describe('plain sketches', () => {
     await holds(
       fc.property(anyShape, anyStream, anyStream, anyStream, (shape, a, b, c) => {
         const of = (stream: readonly (readonly [string, number])[]): CountMinSketch => plainOf(shape, stream);
-        const expected = hexOf(of([...c, ...b, ...a].reverse()).toBytes());
-        expect(hexOf(of(a).merge(of(b)).merge(of(c)).toBytes())).toBe(expected);
+        const expected = of([...c, ...b, ...a].reverse())
+          .toBytes()
+          .toHex();
+        expect(of(a).merge(of(b)).merge(of(c)).toBytes().toHex()).toBe(expected);
         expect(
-          hexOf(
-            of(c)
-              .merge(of(b).merge(of(a)))
-              .toBytes(),
-          ),
+          of(c)
+            .merge(of(b).merge(of(a)))
+            .toBytes()
+            .toHex(),
         ).toBe(expected);
       }),
     );
@@ -65,7 +66,7 @@ describe('plain sketches', () => {
         const sketch = CountMinSketch.create({ ...shape, counterBits: counterBits as 32 | 53 });
         sketch.addMany(keys);
         const back = CountMinSketch.fromBytes(sketch.toBytes());
-        expect(hexOf(back.toBytes())).toBe(hexOf(sketch.toBytes()));
+        expect(back.toBytes().toHex()).toBe(sketch.toBytes().toHex());
         for (const key of keys) expect(back.count(key)).toEqual(sketch.count(key));
       }),
     );
@@ -91,8 +92,8 @@ describe('conservative sketches', () => {
           expect(merged.count(key).estimate).toBeGreaterThanOrEqual(n);
           expect(merged.count(key).estimate).toBeLessThanOrEqual(both.count(key).estimate);
         }
-        expect(hexOf(of(b).mergeUpperBounds(of(a)).toBytes())).toBe(hexOf(merged.toBytes()));
-        expect(hexOf(ConservativeCountMin.fromBytes(one.toBytes()).toBytes())).toBe(hexOf(one.toBytes()));
+        expect(of(b).mergeUpperBounds(of(a)).toBytes().toHex()).toBe(merged.toBytes().toHex());
+        expect(ConservativeCountMin.fromBytes(one.toBytes()).toBytes().toHex()).toBe(one.toBytes().toHex());
       }),
     );
   });
@@ -137,9 +138,13 @@ describe('windows', () => {
         };
         const one = merged(merged(windowOf(a), windowOf(b)), windowOf(c));
         const other = merged(windowOf(c), merged(windowOf(b), windowOf(a)));
-        expect(hexOf(other.toBytes())).toBe(hexOf(one.toBytes()));
-        expect(hexOf(windowOf([...a, ...b, ...c]).toBytes())).toBe(hexOf(one.toBytes()));
-        expect(hexOf(WindowedCountMin.fromBytes(one.toBytes()).toBytes())).toBe(hexOf(one.toBytes()));
+        expect(other.toBytes().toHex()).toBe(one.toBytes().toHex());
+        expect(
+          windowOf([...a, ...b, ...c])
+            .toBytes()
+            .toHex(),
+        ).toBe(one.toBytes().toHex());
+        expect(WindowedCountMin.fromBytes(one.toBytes()).toBytes().toHex()).toBe(one.toBytes().toHex());
       }),
     );
   });
@@ -165,8 +170,12 @@ describe('dyadic sketches', () => {
         expect(upper).toBeGreaterThanOrEqual(truth);
         expect(lower).toBeLessThanOrEqual(estimate);
         expect(sketch.range(0, 255).estimate).toBe(sketch.total);
-        expect(hexOf(sketch.toBytes())).toBe(hexOf(dyadicOf([...b, ...a]).toBytes()));
-        expect(hexOf(DyadicCountMin.fromBytes(sketch.toBytes()).toBytes())).toBe(hexOf(sketch.toBytes()));
+        expect(sketch.toBytes().toHex()).toBe(
+          dyadicOf([...b, ...a])
+            .toBytes()
+            .toHex(),
+        );
+        expect(DyadicCountMin.fromBytes(sketch.toBytes()).toBytes().toHex()).toBe(sketch.toBytes().toHex());
       }),
     );
   });
@@ -228,9 +237,9 @@ describe('top-k', () => {
               }
             }
           }
-          expect(hexOf(join(of(b), of(a)).toBytes())).toBe(hexOf(join(of(a), of(b)).toBytes()));
-          expect(hexOf(TopK.fromBytes(merged.toBytes()).toBytes())).toBe(hexOf(merged.toBytes()));
-          expect(hexOf(merged.clone().toBytes())).toBe(hexOf(merged.toBytes()));
+          expect(join(of(b), of(a)).toBytes().toHex()).toBe(join(of(a), of(b)).toBytes().toHex());
+          expect(TopK.fromBytes(merged.toBytes()).toBytes().toHex()).toBe(merged.toBytes().toHex());
+          expect(merged.clone().toBytes().toHex()).toBe(merged.toBytes().toHex());
         }),
       );
     },
@@ -242,7 +251,7 @@ describe('top-k', () => {
         const top = make();
         top.addMany(keys);
         const back = TopK.fromBytes(top.toBytes());
-        expect(hexOf(back.toBytes())).toBe(hexOf(top.toBytes()));
+        expect(back.toBytes().toHex()).toBe(top.toBytes().toHex());
         for (const key of keys) expect(back.count(key)).toEqual(top.count(key));
       }),
     );

@@ -39,5 +39,3 @@ export function trueCounts(...streams: readonly (readonly (readonly [string, num
   for (const stream of streams) for (const [key, n] of stream) counts.set(key, (counts.get(key) ?? 0) + n);
   return counts;
 }
-
-export const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -203,7 +203,7 @@ function liveRestore(bytes: Uint8Array): string {
     }
     wait();
   `;
-  return spawnSync(process.execPath, ['-e', script, Buffer.from(bytes).toString('hex')], {
+  return spawnSync(process.execPath, ['-e', script, bytes.toHex()], {
     encoding: 'utf8',
     timeout: 30_000,
   }).stdout;

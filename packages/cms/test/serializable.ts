@@ -1,6 +1,5 @@
 import { type CodecUnderTest, insideEnvelope } from '@dsys/codec/testing';
 import { ConservativeCountMin, CountMinSketch, DyadicCountMin, TopK, WindowedCountMin } from '../src/index.ts';
-import { hexOf } from './properties.ts';
 import * as made from './samples.ts';
 
 /** A sketch that can be serialized. */
@@ -12,7 +11,7 @@ const codec = (decode: (bytes: Uint8Array) => Stored, samples: readonly Stored[]
   encode: (sketch) => sketch.toBytes(),
   decode,
   samples,
-  equal: (a, b) => hexOf(a.toBytes()) === hexOf(b.toBytes()),
+  equal: (a, b) => a.toBytes().toHex() === b.toBytes().toHex(),
   checksummed: true,
   inside: insideEnvelope,
 });

@@ -5,5 +5,5 @@ import { md5 } from '../src/index.ts';
 test('MD5 counts the bits of more than 512 MiB in its second word', () => {
   const input = new Uint8Array(2 ** 29 + 3);
   for (let i = 0; i < input.length; i += 4099) input[i] = i;
-  expect(Buffer.from(md5(input)).toString('hex')).toBe(createHash('md5').update(input).digest('hex'));
+  expect(md5(input).toHex()).toBe(createHash('md5').update(input).digest('hex'));
 });

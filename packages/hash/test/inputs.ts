@@ -13,9 +13,6 @@ export const vectorInput = (length: number): Uint8Array => Uint8Array.from({ len
 /** An unsigned number as so many hexadecimal digits. */
 export const hex = (value: number | bigint, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** The bytes that pairs of hexadecimal digits name. */
-export const fromHex = (digits: string): Uint8Array => new Uint8Array(Buffer.from(digits, 'hex'));
-
 /** The UTF-8 bytes of a text, from the platform. */
 export const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 

@@ -1,9 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import { hash, type Key, keyBytes, xxh32, xxh64 } from '../src/index.ts';
-import { fromHex } from './inputs.ts';
 
-const bytesOf = (key: Key): string => Buffer.from(keyBytes(key)).toString('hex');
+const bytesOf = (key: Key): string => keyBytes(key).toHex();
 
 describe('the bytes of a key', () => {
   test.each<[string, Key, string]>([
@@ -43,8 +42,8 @@ describe('the bytes of a key', () => {
     ['the smallest number', 5e-324, '0100000000000000'],
   ])('%s', (_, key, expected) => {
     expect(bytesOf(key)).toBe(expected);
-    expect(xxh32(key)).toBe(xxh32(fromHex(expected)));
-    expect(xxh64(key)).toBe(xxh64(fromHex(expected)));
+    expect(xxh32(key)).toBe(xxh32(Uint8Array.fromHex(expected)));
+    expect(xxh64(key)).toBe(xxh64(Uint8Array.fromHex(expected)));
   });
 
   test('every NaN is one key', () => {

@@ -13,7 +13,7 @@ import {
   murmur2,
   murmur3_x86_32,
 } from '../src/index.ts';
-import { fromHex, truthOf } from './inputs.ts';
+import { truthOf } from './inputs.ts';
 
 const keys = truthOf('ketama/keys');
 const bytesFile = truthOf('ketama/libhashkit-bytes');
@@ -60,12 +60,14 @@ describe('libhashkit of libmemcached 1.1.4', () => {
   test.each(Object.keys(functions))('%s agrees on 124 more keys, most of them not ASCII', (name) => {
     const rows = bytesFile.vectors as { key: string; [name: string]: string | number }[];
     expect(rows.length).toBe(124);
-    expect(rows.map((row) => functions[name]!(fromHex(row.key)))).toEqual(rows.map((row) => row[name]));
+    expect(rows.map((row) => functions[name]!(Uint8Array.fromHex(row.key)))).toEqual(rows.map((row) => row[name]));
   });
 
   test('the sign of bytes matters for keys that are not ASCII, and for no others', () => {
     const differs = (key: Uint8Array): boolean => jenkinsOneAtATime(key) !== jenkinsOneAtATime(key, 'signed');
-    const others = bytesFile.vectors.map((row) => fromHex(row.key)).filter((key) => key.some((byte) => byte > 127));
+    const others = bytesFile.vectors
+      .map((row) => Uint8Array.fromHex(row.key))
+      .filter((key) => key.some((byte) => byte > 127));
     expect(others.length).toBeGreaterThan(100);
     expect(others.every(differs)).toBe(true);
     expect(keys.map(keyBytes).some(differs)).toBe(false);

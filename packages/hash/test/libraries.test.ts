@@ -53,8 +53,8 @@ describe('comparison with other libraries', () => {
   test('@noble/hashes and node:crypto give the same MD5 of any bytes', async () => {
     await fc.assert(
       fc.property(bytes, (input) => {
-        const ours = Buffer.from(md5(input)).toString('hex');
-        expect(ours).toBe(Buffer.from(nobleMd5(input)).toString('hex'));
+        const ours = md5(input).toHex();
+        expect(ours).toBe(nobleMd5(input).toHex());
         expect(ours).toBe(createHash('md5').update(input).digest('hex'));
       }),
       { numRuns: 500 },
@@ -65,8 +65,8 @@ describe('comparison with other libraries', () => {
     for (const length of [...Array(260).keys(), 1000, 4095, 4096, 4097, 1_000_003]) {
       const text = 'abcdefghijklmnopqrstuvwxyz'.repeat(length / 26 + 1).slice(0, length);
       const expected = createHash('md5').update(text).digest('hex');
-      expect(Buffer.from(md5(text)).toString('hex'), `length ${length}`).toBe(expected);
-      expect(Buffer.from(md5(Buffer.from(text))).toString('hex'), `length ${length}`).toBe(expected);
+      expect(md5(text).toHex(), `length ${length}`).toBe(expected);
+      expect(md5(Buffer.from(text)).toHex(), `length ${length}`).toBe(expected);
     }
   });
 });
@@ -96,6 +96,6 @@ describe('published check values', () => {
       ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789: 'd174ab98d277d9f5a5611c2c9f419d9f',
       [`${'1234567890'.repeat(8)}`]: '57edf4a22be3c955ac49da2e2107b67a',
     };
-    for (const [text, digest] of Object.entries(suite)) expect(Buffer.from(md5(text)).toString('hex')).toBe(digest);
+    for (const [text, digest] of Object.entries(suite)) expect(md5(text).toHex()).toBe(digest);
   });
 });

@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type ByteSign, crc16, crc16Uncut, fnv1_64, fnv1a_64, hsieh, xxh3_128 } from '../src/index.ts';
-import { fromHex, vectorInput } from './inputs.ts';
+import { vectorInput } from './inputs.ts';
 
 const bytes = fc.uint8Array({ maxLength: 80 });
 const signed = (byte: number, sign: ByteSign): bigint => BigInt(sign === 'signed' ? (byte << 24) >> 24 : byte);
@@ -52,13 +52,13 @@ test.each([
   ['6772c3b6c39f65', 276255373],
   ['edb5d1b1ae9fb3', 330266428],
 ])('hsieh of the bytes %s, signed, is what twemproxy computes', (key, expected) => {
-  expect(hsieh(fromHex(key), 'signed')).toBe(expected);
+  expect(hsieh(Uint8Array.fromHex(key), 'signed')).toBe(expected);
 });
 
 test('the sign of bytes matters to hsieh only for the last of three left over', () => {
-  expect(hsieh(fromHex('e98db5'))).not.toBe(hsieh(fromHex('e98db5'), 'signed'));
+  expect(hsieh(Uint8Array.fromHex('e98db5'))).not.toBe(hsieh(Uint8Array.fromHex('e98db5'), 'signed'));
   for (const key of ['e98d35', 'e9', 'e98d', 'e98db5e9', '6772c3b6c39f65']) {
-    expect(hsieh(fromHex(key))).toBe(hsieh(fromHex(key), 'signed'));
+    expect(hsieh(Uint8Array.fromHex(key))).toBe(hsieh(Uint8Array.fromHex(key), 'signed'));
   }
 });
 

@@ -14,7 +14,7 @@ import {
 const ring = Ring.of([{ id: 'a' }, { id: 'b', weight: 2 }, { id: 'c' }]);
 /** Captures a ring's state, to check that a failed call leaves it unchanged. */
 const stateOf = (r: Ring<never> | typeof ring) => ({
-  bytes: Buffer.from(r.toBytes()).toString('hex'),
+  bytes: r.toBytes().toHex(),
   points: r.points(),
 });
 

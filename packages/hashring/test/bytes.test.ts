@@ -25,9 +25,6 @@ function refusing<T>(read: () => T): T {
   }
 }
 
-const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-const bytesOf = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex, 'hex'));
-
 describe.each([light, listed])('the codec of the bytes, in the dialect $name', (dialect) => {
   const samples = [
     [{ id: 'a' }],
@@ -62,7 +59,7 @@ describe('decoding with a dialect that has few points', () => {
         { dialect: listed },
       ),
     ),
-    equal: (a, b) => hexOf(a.toBytes()) === hexOf(b.toBytes()),
+    equal: (a, b) => a.toBytes().toHex() === b.toBytes().toHex(),
     checksummed: true,
     inside: insideEnvelope,
   };
@@ -80,7 +77,7 @@ test('a ring round-trips through bytes and JSON without moving any key', async (
         expect(restored.members).toEqual(ring.members);
         expect(restored.nodes).toEqual(ring.members);
         expect(restored.fingerprint).toBe(ring.fingerprint);
-        expect(hexOf(restored.toBytes())).toBe(hexOf(ring.toBytes()));
+        expect(restored.toBytes().toHex()).toBe(ring.toBytes().toHex());
       }
     }),
   );
@@ -96,7 +93,7 @@ test('equal rings have equal bytes and fingerprints, regardless of node order an
           order.map((node) => ({ ...node, extra: Math.PI })),
           small,
         );
-        expect(hexOf(other.toBytes())).toBe(hexOf(ring.toBytes()));
+        expect(other.toBytes().toHex()).toBe(ring.toBytes().toHex());
         expect(other.fingerprint).toBe(ring.fingerprint);
         expect(JSON.stringify(other)).toBe(JSON.stringify(ring));
       },
@@ -145,9 +142,9 @@ test('the bytes match the documented format, field by field', () => {
   ].join('');
   const head = `e4737973${Buffer.from('ring\0\0\0').toString('hex')}01${'1f000000'}`;
   const checksum = Buffer.alloc(8);
-  checksum.writeBigUInt64LE(xxh64(bytesOf(head + payload)));
-  expect(hexOf(ring.toBytes())).toBe(head + payload + checksum.toString('hex'));
-  expect(ring.fingerprint).toBe(xxh64(bytesOf(payload)).toString(16).padStart(16, '0'));
+  checksum.writeBigUInt64LE(xxh64(Uint8Array.fromHex(head + payload)));
+  expect(ring.toBytes().toHex()).toBe(head + payload + checksum.toString('hex'));
+  expect(ring.fingerprint).toBe(xxh64(Uint8Array.fromHex(payload)).toString(16).padStart(16, '0'));
 });
 
 interface Frozen {
@@ -165,10 +162,10 @@ const frozen = JSON.parse(readFileSync(new URL('vectors/ring-v1.json', import.me
 test.each(Object.entries(frozen))(
   'version 1 fixtures are read and written unchanged: %s',
   (_, { hex, json, keys, owners }) => {
-    const ring = Ring.from(bytesOf(hex));
-    expect(hexOf(ring.toBytes())).toBe(hex);
+    const ring = Ring.from(Uint8Array.fromHex(hex));
+    expect(ring.toBytes().toHex()).toBe(hex);
     expect(ring.toJSON()).toEqual(json);
-    expect(hexOf(Ring.from(json).toBytes())).toBe(hex);
+    expect(Ring.from(json).toBytes().toHex()).toBe(hex);
     expect(keys.map((key) => ring.owner(key).id)).toEqual(owners);
   },
 );

@@ -19,7 +19,7 @@ test('only a unit other than 1 changes the format version and the fingerprint', 
   const [plain, one, two] = [undefined, 1, 2].map((weightUnit) => Ring.of(['a'], { weightUnit }).toJSON());
   expect(one).toEqual(plain);
   expect([plain!.version, two!.version, two!.fingerprint]).toEqual([1, 2, 'cb07786775ea7558']);
-  expect(Buffer.from(Ring.from(two!).toBytes()).toString('hex')).toBe(
+  expect(Ring.from(two!).toBytes().toHex()).toBe(
     'e473797372696e67000000021b0000000464737973800401016100000000000000f03f00000000000000406ace529ba3dcaf7a',
   );
 });

@@ -3,7 +3,6 @@ import { sealEnvelope } from '@dsys/codec';
 import { describe, expect, test } from 'vitest';
 import { HyperLogLog, UltraLogLog } from '../src/index.ts';
 import { hllOf, ullOf } from './codecs.ts';
-import { toHex } from './support.ts';
 
 /** Fixtures written by version 0.1.0. Every later version must read and reproduce them. */
 const frozen = (name: string): Uint8Array => new Uint8Array(readFileSync(new URL(`./frozen/${name}`, import.meta.url)));
@@ -24,8 +23,8 @@ describe('frozen files of version 1', () => {
     const bytes = frozen(name);
     const Sketch = name.startsWith('ull') ? UltraLogLog : HyperLogLog;
     const read = Sketch.fromBytes(bytes);
-    expect(toHex(read.toBytes())).toBe(toHex(bytes));
-    expect(toHex(make().toBytes())).toBe(toHex(bytes));
+    expect(read.toBytes().toHex()).toBe(bytes.toHex());
+    expect(make().toBytes().toHex()).toBe(bytes.toHex());
     expect(read.estimate()).toBe((make() as HyperLogLog).estimate());
   });
 });
@@ -33,8 +32,8 @@ describe('frozen files of version 1', () => {
 test('the layout is the one in guide/formats.md', () => {
   const bytes = hllOf(1, 14).toBytes();
   // e4 "sys", kind, version 1, length; then hash 1, seed 0, keys 1, precision 14, exact, one hash; then the checksum.
-  expect(toHex(bytes.subarray(0, 16))).toBe('e4737973686c6c000000000115000000');
-  expect(toHex(bytes.subarray(16, 29))).toBe('010000000000000000010e0001'.padEnd(26, '0').slice(0, 26));
+  expect(bytes.subarray(0, 16).toHex()).toBe('e4737973686c6c000000000115000000');
+  expect(bytes.subarray(16, 29).toHex()).toBe('010000000000000000010e0001'.padEnd(26, '0').slice(0, 26));
   expect(bytes.length).toBe(16 + 21 + 8);
 });
 
@@ -48,7 +47,7 @@ test('the martingale continues exactly after serialization', () => {
       more.add(`more:${i}`);
     }
     expect(more.hasMartingale).toBe(true);
-    expect(toHex(more.toBytes())).toBe(toHex(sketch.toBytes()));
+    expect(more.toBytes().toHex()).toBe(sketch.toBytes().toHex());
   }
 });
 
@@ -58,17 +57,17 @@ describe('a view', () => {
     ['UltraLogLog', () => ullOf(5000, 10).toBytes(), (b: Uint8Array) => UltraLogLog.fromBytes(b, { view: true })],
   ])('of %s reads your bytes where they are, and never writes to them', (_, make, read) => {
     const bytes = make();
-    const before = toHex(bytes);
+    const before = bytes.toHex();
     const sketch = read(bytes);
     expect(sketch.memoryBytes).toBeLessThanOrEqual(1025);
     const estimate = sketch.estimate();
     for (let i = 0; i < 20_000; i++) sketch.add(`other:${i}`);
     expect(sketch.estimate()).toBeGreaterThan(estimate * 2);
-    expect(toHex(bytes)).toBe(before);
+    expect(bytes.toHex()).toBe(before);
     const merged = read(bytes);
     merged.merge(sketch as never);
-    expect(toHex(bytes)).toBe(before);
-    expect(toHex(read(bytes).toBytes())).toBe(before);
+    expect(bytes.toHex()).toBe(before);
+    expect(read(bytes).toBytes().toHex()).toBe(before);
   });
 });
 

@@ -28,12 +28,10 @@ export function attack({ samples, read }: Reader, runs: number, seed: number): {
       const { state, written } = read(bytes);
       accepted++;
       if (run % 16 === 0 && Buffer.compare(read(written).state, state) !== 0)
-        expect.fail(
-          `seed ${seed}, run ${run}: comes back as another sketch: ${Buffer.from(bytes).toString('hex').slice(0, 200)}`,
-        );
+        expect.fail(`seed ${seed}, run ${run}: comes back as another sketch: ${bytes.toHex().slice(0, 200)}`);
     } catch (error) {
       if (!isDecodeError(error))
-        throw new Error(`seed ${seed}, run ${run}: ${Buffer.from(bytes).toString('hex').slice(0, 200)}`, {
+        throw new Error(`seed ${seed}, run ${run}: ${bytes.toHex().slice(0, 200)}`, {
           cause: error,
         });
       refused++;

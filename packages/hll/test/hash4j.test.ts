@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { hash4jState, hyperLogLogOfHash4j, ultraLogLogOfHash4j } from '../src/compat/hash4j/index.ts';
 import { HyperLogLog, UltraLogLog } from '../src/index.ts';
-import { feed, hex, toHex, vectorJson } from './support.ts';
+import { feed, vectorJson } from './support.ts';
 
 interface Vectors {
   ultraloglog: { p: number; n: number; fgra: number; ml: number; martingale: number; state: string }[];
@@ -17,7 +17,7 @@ const ultra = (precision: number, from: number, to: number): UltraLogLog => {
 
 test.each(vectors.ultraloglog)('UltraLogLog of $n items at precision $p: state and the three estimates', (v) => {
   const sketch = ultra(v.p, 0, v.n);
-  expect(toHex(hash4jState(sketch))).toBe(v.state);
+  expect(hash4jState(sketch).toHex()).toBe(v.state);
   expect(sketch.estimate('fgra')).toBeCloseTo(v.fgra, 6);
   expect(Math.abs(sketch.estimate('likelihood') - v.ml)).toBeLessThanOrEqual(v.ml * 2e-5);
   expect(sketch.estimate()).toBeCloseTo(v.martingale, 6);
@@ -26,31 +26,31 @@ test.each(vectors.ultraloglog)('UltraLogLog of $n items at precision $p: state a
 test.each(vectors.ultraloglog)(
   'reading an UltraLogLog of $n items at precision $p: the estimate without the martingale',
   (v) => {
-    const sketch = ultraLogLogOfHash4j(hex(v.state), { hash: 'other' });
+    const sketch = ultraLogLogOfHash4j(Uint8Array.fromHex(v.state), { hash: 'other' });
     expect(sketch.precision).toBe(v.p);
     expect(sketch.estimate('best')).toBeCloseTo(v.fgra, 6);
-    expect(toHex(hash4jState(sketch))).toBe(v.state);
+    expect(hash4jState(sketch).toHex()).toBe(v.state);
   },
 );
 
 test.each(vectors.hyperloglog)('HyperLogLog of $n items at precision $p: state and estimate', (v) => {
   const sketch = HyperLogLog.create({ precision: v.p, hash: 'other' });
   feed(sketch, 0, v.n);
-  expect(toHex(hash4jState(sketch))).toBe(v.state);
-  const read = hyperLogLogOfHash4j(hex(v.state), { hash: 'other' });
+  expect(hash4jState(sketch).toHex()).toBe(v.state);
+  const read = hyperLogLogOfHash4j(Uint8Array.fromHex(v.state), { hash: 'other' });
   expect(read.precision).toBe(v.p);
   expect(read.estimate()).toBeCloseTo(v.correctedRaw, 6);
-  expect(toHex(hash4jState(read))).toBe(v.state);
+  expect(hash4jState(read).toHex()).toBe(v.state);
 });
 
 test('merging across precisions, folding, and becoming a HyperLogLog, as hash4j does it', () => {
   const a = ultra(10, 0, 5000);
   const b = ultra(9, 2500, 9000);
-  expect(toHex(hash4jState(a.fold(8)))).toBe(vectors.ullMerge.aDownsizedTo8);
-  expect(toHex(hash4jState(a.toHyperLogLog()))).toBe(vectors.ullMerge.aAsHyperLogLog);
+  expect(hash4jState(a.fold(8)).toHex()).toBe(vectors.ullMerge.aDownsizedTo8);
+  expect(hash4jState(a.toHyperLogLog()).toHex()).toBe(vectors.ullMerge.aAsHyperLogLog);
   for (const merged of [a.clone().merge(b), b.clone().merge(a)]) {
     expect(merged.precision).toBe(9);
-    expect(toHex(hash4jState(merged))).toBe(vectors.ullMerge.mergedState);
+    expect(hash4jState(merged).toHex()).toBe(vectors.ullMerge.mergedState);
     expect(merged.estimate()).toBeCloseTo(vectors.ullMerge.estimate, 6);
   }
 });

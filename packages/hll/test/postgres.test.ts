@@ -7,7 +7,7 @@ import {
   type PostgresParameters,
   smallint,
 } from '../src/compat/postgres/index.ts';
-import { hex, keys, toHex, vectorJson } from './support.ts';
+import { keys, vectorJson } from './support.ts';
 
 interface Vectors {
   sketches: {
@@ -41,11 +41,11 @@ test.each(vectors.sketches)(
       explicitThreshold,
       sparse: v.sparseon === 1,
     });
-    expect(toHex(sketch.toBytes())).toBe(v.hex);
+    expect(sketch.toBytes().toHex()).toBe(v.hex);
     expect(sketch.representation).toBe(TYPES[v.type - 1]);
-    const read = PostgresHyperLogLog.fromBytes(hex(v.hex));
+    const read = PostgresHyperLogLog.fromBytes(Uint8Array.fromHex(v.hex));
     expect(read.parameters).toEqual(sketch.parameters);
-    expect(toHex(read.toBytes())).toBe(v.hex);
+    expect(read.toBytes().toHex()).toBe(v.hex);
     expect(read.cardinality()).toBeCloseTo(v.cardinality, 6);
     expect(Math.abs(read.estimate() / Math.max(1, v.n) - (v.n > 0 ? 1 : 0))).toBeLessThan(0.1);
   },
@@ -53,7 +53,7 @@ test.each(vectors.sketches)(
 
 test('hll_union', () => {
   const merged = of(keys(0, 1000)).merge(of(keys(500, 1500)));
-  expect(toHex(merged.toBytes())).toBe(vectors.union.hex);
+  expect(merged.toBytes().toHex()).toBe(vectors.union.hex);
   expect(merged.cardinality()).toBeCloseTo(vectors.union.cardinality, 6);
 });
 
@@ -61,7 +61,11 @@ test('a merge of sketches that list their hashes is the sketch of all keys', () 
   const [few, others] = [keys(0, 60), keys(40, 100)];
   const merged = of(few).merge(of(others));
   expect(merged.representation).toBe('explicit');
-  expect(toHex(merged.toBytes())).toBe(toHex(of([...few, ...others]).toBytes()));
+  expect(merged.toBytes().toHex()).toBe(
+    of([...few, ...others])
+      .toBytes()
+      .toHex(),
+  );
 });
 
 test.each(vectors.hashes)('$fn($in)', ({ fn, in: text, hash }) => {
@@ -69,15 +73,15 @@ test.each(vectors.hashes)('$fn($in)', ({ fn, in: text, hash }) => {
     hll_hash_text: () => text,
     hll_hash_bigint: () => BigInt(text),
     hll_hash_integer: () => integer(Number(text)),
-    hll_hash_bytea: () => hex(text),
+    hll_hash_bytea: () => Uint8Array.fromHex(text),
   }[fn]!();
   expect(BigInt.asIntN(64, murmur3_x64_128(key))).toBe(BigInt(hash));
 });
 
 test('narrower types have their own bytes, and their ranges', () => {
-  expect(toHex(integer(-2))).toBe('feffffff');
-  expect(toHex(smallint(-2))).toBe('feff');
-  expect(toHex(boolean(true))).toBe('01');
+  expect(integer(-2).toHex()).toBe('feffffff');
+  expect(smallint(-2).toHex()).toBe('feff');
+  expect(boolean(true).toHex()).toBe('01');
   expect(() => integer(2 ** 31)).toThrow(RangeError);
   expect(() => smallint(1.5)).toThrow(RangeError);
 });
@@ -88,7 +92,7 @@ test('hashes can be written as registers, registers never as hashes', () => {
     const read = PostgresHyperLogLog.fromBytes(sketch.toBytes({ representation }));
     expect(read.registers()).toEqual(sketch.registers());
   }
-  expect(toHex(sketch.toBytes({ representation: 'full' })).slice(6)).toBe(vectors.sketches[4]!.hex.slice(6));
+  expect(sketch.toBytes({ representation: 'full' }).toHex().slice(6)).toBe(vectors.sketches[4]!.hex.slice(6));
   const full = of(keys(0, 5), { explicitThreshold: 0 });
   expect(() => full.toBytes({ representation: 'explicit' })).toThrow(/sparse, and can't be written as explicit/);
   expect(() => sketch.toBytes({ representation: 'empty' })).toThrow(/can't be written as empty/);
@@ -128,8 +132,8 @@ test.each([
   ['SPARSE with ones behind', '138b7f00210001', /./],
   ['nothing', '', /version/],
 ])('%s is rejected', (_, text, message) => {
-  expect(() => PostgresHyperLogLog.fromBytes(hex(text))).toThrow(message);
-  expect(() => PostgresHyperLogLog.fromBytes(hex(text))).toThrow(
+  expect(() => PostgresHyperLogLog.fromBytes(Uint8Array.fromHex(text))).toThrow(message);
+  expect(() => PostgresHyperLogLog.fromBytes(Uint8Array.fromHex(text))).toThrow(
     expect.objectContaining({ code: expect.stringMatching(/^decode-/) }),
   );
 });

@@ -18,9 +18,6 @@ export function vectorJson<T>(path: string): T {
   return JSON.parse(`${gunzipSync(vector(`${path}.gz`))}`) as T;
 }
 
-export const hex = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'hex'));
-export const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
 /** The vectors' keys: `key:0`, `key:1`, … */
 export const keys = (from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, i) => `key:${from + i}`);

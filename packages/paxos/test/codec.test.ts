@@ -1,4 +1,4 @@
-import { describeFormat, fromHex, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
+import { describeFormat, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
 import { type PaxosRecord, paxos } from '../src/index.ts';
 import { decodeRecord, encodeRecords } from '../src/single/codec/records.ts';
@@ -52,7 +52,7 @@ describe('decoding rejects incompatible frames and names the field', () => {
 
 test('a decoded value does not retain the buffer of its frame or log segment', () => {
   for (const [name, text] of Object.entries(frozen.messages))
-    expect(retainedBytes(fromHex(text), decodeMessage), name).toBeLessThan(text.length);
+    expect(retainedBytes(Uint8Array.fromHex(text), decodeMessage), name).toBeLessThan(text.length);
   for (const [name, text] of Object.entries(frozen.records))
-    expect(retainedBytes(fromHex(text), decodeRecord), name).toBeLessThan(text.length);
+    expect(retainedBytes(Uint8Array.fromHex(text), decodeRecord), name).toBeLessThan(text.length);
 });

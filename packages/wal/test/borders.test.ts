@@ -4,7 +4,7 @@ import type { DiskFile } from '../src/file/filesystem.ts';
 import type { FileLog } from '../src/file/log.ts';
 import { openLogOn } from '../src/file/open.ts';
 import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
-import { hex, open, record, reopen, turn } from './crashing.ts';
+import { open, record, reopen, turn } from './crashing.ts';
 
 const essential = { essential: true };
 const settle = async (): Promise<void> => {
@@ -60,7 +60,7 @@ test('a repaired log stays valid even if one of its old segments was entirely un
   await found.log.close();
   const again = await reopen(files);
   expect(again.damage).toBeNull();
-  expect([...again.records.values()]).toEqual([hex(record(7))]);
+  expect([...again.records.values()]).toEqual([record(7).toHex()]);
 });
 
 /** Durable writes to the first segment wait while `holds`, as on a slow disk. */
@@ -96,7 +96,7 @@ class SlowMachine extends TestMachine {
     for (const go of late) go();
     await settle();
     const found = await reopen(this.files.crash(() => false));
-    expect(found.records.get(last)).toBe(hex(record(77)));
+    expect(found.records.get(last)).toBe(record(77).toHex());
   }
 }
 

@@ -1,7 +1,7 @@
 /** Power failures during multi-step operations: compaction, creation and recovery. */
 import { expect, test } from 'vitest';
 import { CrashFiles, PowerCut } from './crash-files.ts';
-import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
+import { open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
 
 test('a crash at any step of a compaction leaves the old records, the carried ones, or both', async () => {
   let reached = 0;
@@ -23,8 +23,8 @@ test('a crash at any step of a compaction leaves the old records, the carried on
     for (const keep of subsets(9, 6)) {
       const found = await reopen(files.crash(keep, keep));
       expect(found.damage, `cut at ${cutAt}`).toBeNull();
-      for (let n = 25; n <= 30; n++) expect(found.records.get(n), `cut at ${cutAt}`).toBe(hex(record(n, 1000)));
-      const hasCarried = found.records.get(31) === hex(carried[0]!) && found.records.get(32) === hex(carried[1]!);
+      for (let n = 25; n <= 30; n++) expect(found.records.get(n), `cut at ${cutAt}`).toBe(record(n, 1000).toHex());
+      const hasCarried = found.records.get(31) === carried[0]!.toHex() && found.records.get(32) === carried[1]!.toHex();
       expect(hasCarried || found.records.has(1), `cut at ${cutAt}`).toBe(true);
       if (done) expect(hasCarried).toBe(true);
     }
@@ -51,7 +51,7 @@ test('after a crash at any step of creation, the log is complete or is created a
       expect(log.status().damage).toBeNull();
       if (done) expect(log.boot).toBe(2);
       await log.append([record(1)]);
-      expect((await reopen(after.crash(() => false))).records.get(1)).toBe(hex(record(1)));
+      expect((await reopen(after.crash(() => false))).records.get(1)).toBe(record(1).toHex());
     }
     if (done) break;
   }
@@ -72,7 +72,7 @@ test('a crash at any step of recovery loses nothing', async () => {
     for (const keep of subsets(9, 4)) {
       const found = await reopen(torn.crash(keep, keep));
       expect(found.damage).toBeNull();
-      for (let n = 1; n <= 40; n++) expect(found.records.get(n)).toBe(hex(record(n)));
+      for (let n = 1; n <= 40; n++) expect(found.records.get(n)).toBe(record(n).toHex());
     }
     if (done) break;
   }
@@ -110,5 +110,5 @@ test('concurrent compact and append calls reach the log in call order', async ()
   await Promise.all(calls.map(async (call) => answered.push((await call).first)));
   expect(answered).toEqual([2, 3, 4, 5]);
   const { records } = await reopen(files.crash(() => false));
-  expect([...records.values()]).toEqual([3, 4, 5].map((n) => hex(record(n))));
+  expect([...records.values()]).toEqual([3, 4, 5].map((n) => record(n).toHex()));
 });

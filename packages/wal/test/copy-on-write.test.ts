@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.ts';
-import { hex, open, record, reopen, SEGMENT, subsets, turn } from './crashing.ts';
+import { open, record, reopen, SEGMENT, subsets, turn } from './crashing.ts';
 
 test('after a flush runs out of space, rejected records never appear and acknowledged ones remain', {
   tags: 'extended',
@@ -23,7 +23,7 @@ test('after a flush runs out of space, rejected records never appear and acknowl
       const calls = Array.from({ length: 1 + draw(4) }, async () => {
         const records = Array.from({ length: 1 + draw(3) }, () => record(n++, 8 * draw(600) + 4).fill(n & 0xff, 8));
         for (const bytes of records) new DataView(bytes.buffer).setUint32(0, n * 1000 + draw(1000));
-        const keys = records.map((bytes) => Buffer.from(bytes).toString('hex'));
+        const keys = records.map((bytes) => bytes.toHex());
         const compacts = draw(12) === 0;
         const upTo = log.status().durablePosition;
         const outcome = await (compacts
@@ -84,5 +84,5 @@ test('a rejected record does not reappear after its predecessor is overwritten',
   log.append([record(4, ending), record(5)], { essential: true }).catch(() => undefined);
   await turn();
   const found = await reopen(files.crash((sector) => sector < (2 * 4096) / 512)); // of two blocks the first
-  expect([...found.records.values()]).toEqual([hex(record(4, ending))]);
+  expect([...found.records.values()]).toEqual([record(4, ending).toHex()]);
 });

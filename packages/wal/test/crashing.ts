@@ -37,15 +37,13 @@ export async function reopen(files: CrashFiles): Promise<Contents> {
   const records = new Map<number, string>();
   let damage: string | null = null;
   try {
-    for await (const { position, bytes } of log.load()) records.set(position, Buffer.from(bytes).toString('hex'));
+    for await (const { position, bytes } of log.load()) records.set(position, bytes.toHex());
   } catch (error) {
     expect((error as { code: string }).code).toBe('log-damaged');
     damage = (error as Error).message;
   }
   return { records, damage, torn: log.status().tornTail?.position ?? null, log };
 }
-
-export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 /** A log with `count` flushes of one record, and one more of `last` records that hangs. */
 export async function withHangingFlush(count: number, last: readonly Uint8Array[]): Promise<CrashFiles> {

@@ -35,7 +35,7 @@ test.each(NAMES)('%s matches its fixture', async (name) => {
   const used = name.endsWith('.wal') ? bytes.subarray(0, 5000) : bytes;
   const file = frozen(name.replace('/', '-'));
   if (process.env['DSYS_FREEZE'] === '1' && !existsSync(file)) writeFileSync(file, used);
-  expect(Buffer.from(used).toString('hex')).toBe(readFileSync(file).toString('hex'));
+  expect(used.toHex()).toBe(readFileSync(file).toString('hex'));
 });
 
 test('the fixture log can be read', async () => {

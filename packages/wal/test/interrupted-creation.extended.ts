@@ -1,7 +1,7 @@
 /** A log's creation is interrupted at every step, and the next attempt again at every step. */
 import { expect, test } from 'vitest';
 import { CrashFiles } from './crash-files.ts';
-import { hex, open, record, reopen } from './crashing.ts';
+import { open, record, reopen } from './crashing.ts';
 
 type Interrupt = (files: CrashFiles) => CrashFiles;
 
@@ -37,7 +37,7 @@ test.each([
     for await (const twice of interruptions(once, second)) {
       await (await open(twice)).append([record(1)]);
       const { records, damage } = await reopen(losePower(twice));
-      expect({ records: [...records.values()], damage }).toEqual({ records: [hex(record(1))], damage: null });
+      expect({ records: [...records.values()], damage }).toEqual({ records: [record(1).toHex()], damage: null });
     }
   }
   expect(unfinishedLogs).toBeGreaterThan(0);

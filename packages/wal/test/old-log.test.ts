@@ -4,7 +4,7 @@ import { MANIFEST, parseManifest, segmentName } from '../src/file/folder.ts';
 import { writeMark } from '../src/format/record.ts';
 import { encodeSegmentHeader, RECORDS_OFFSET, segmentSeed } from '../src/format/segment.ts';
 import { CrashFiles } from './crash-files.ts';
-import { hex, open, record, reopen } from './crashing.ts';
+import { open, record, reopen } from './crashing.ts';
 
 /** Returns an empty log that has one segment with this number, and continues at this position. */
 async function oldLog(number: number, position: number, boot: number) {
@@ -30,7 +30,7 @@ test.each([2 ** 31, 2 ** 32])('appends, compactions and restarts lose no record 
     const log = await open(files);
     await log.compact(log.status().nextPosition, []);
     const expected = new Map<number, string>();
-    for (let n = 0; n < 4; n++) expected.set((await log.append([record(n, 5_000)])).first, hex(record(n, 5_000)));
+    for (let n = 0; n < 4; n++) expected.set((await log.append([record(n, 5_000)])).first, record(n, 5_000).toHex());
     await log.close();
 
     const found = await reopen(files);

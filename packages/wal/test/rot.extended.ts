@@ -1,7 +1,7 @@
 /** Bit flips and truncated files. */
 import { expect, test } from 'vitest';
 import { CrashFiles, TestMachine } from './crash-files.ts';
-import { hex, open, record, reopen, SEGMENT, turn } from './crashing.ts';
+import { open, record, reopen, SEGMENT, turn } from './crashing.ts';
 
 test('flipping any bit of a small log is either detected or harmless', async () => {
   const files = new CrashFiles();
@@ -24,7 +24,7 @@ test('flipping any bit of a small log is either detected or harmless', async () 
       spoilt[at]! ^= 1 << bit;
       after.setBytes(SEGMENT, spoilt);
       const found = await reopen(after);
-      for (const [position, text] of found.records) expect(text).toBe(hex(record(position)));
+      for (const [position, text] of found.records) expect(text).toBe(record(position).toHex());
       if (found.damage !== null) damaged++;
       else if (found.torn !== null) torn++;
       // Either all records are intact, corruption is reported, or the last record (above the frontier) is reported as
@@ -49,7 +49,7 @@ test('truncating a segment at any byte is either reported as corruption or loses
     const after = files.kill();
     after.setBytes(SEGMENT, bytes.slice(0, length));
     const found = await reopen(after);
-    for (const [position, text] of found.records) expect(text).toBe(hex(record(position)));
+    for (const [position, text] of found.records) expect(text).toBe(record(position).toHex());
     expect(found.records.size === 4 || found.damage !== null, `${length} bytes`).toBe(true);
   }
 });

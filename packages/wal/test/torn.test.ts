@@ -1,6 +1,6 @@
 /** Power cuts in the middle of a flush. */
 import { expect, test } from 'vitest';
-import { hex, open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
+import { open, record, reopen, subsets, turn, withHangingFlush } from './crashing.ts';
 
 test.each([
   [3, [record(10, 600), record(11, 500), record(12, 900), record(13, 10)]],
@@ -16,9 +16,9 @@ test.each([
       const after = files.crash(keep, () => false);
       const { records, damage, torn, log } = await reopen(after);
       expect(damage).toBeNull();
-      for (let n = 1; n <= count; n++) expect(records.get(n)).toBe(hex(record(n)));
+      for (let n = 1; n <= count; n++) expect(records.get(n)).toBe(record(n).toHex());
       const survivors = records.size - count;
-      for (let i = 0; i < survivors; i++) expect(records.get(count + 1 + i)).toBe(hex(last[i]!));
+      for (let i = 0; i < survivors; i++) expect(records.get(count + 1 + i)).toBe(last[i]!.toHex());
       if (torn !== null) expect(torn).toBe(count + survivors + 1);
       // Append the same records again, so that the truncated data would line up if it were accepted.
       if (survivors < last.length) await log.append([last[survivors]!]);
@@ -37,7 +37,7 @@ test('recovery makes a flush durable if it exists only in the page cache', async
     const first = await reopen(killed);
     expect(first.records.size).toBe(3);
     const second = await reopen(killed.crash(() => false));
-    expect(second.records.get(3)).toBe(hex(record(3, 9000)));
+    expect(second.records.get(3)).toBe(record(3, 9000).toHex());
   }
 });
 

@@ -9,9 +9,8 @@ const of = (elements: readonly string[], parameters: Partial<PostgresParameters>
   sketch.addMany(elements);
   return sketch;
 };
-const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 /** Formats a sketch as a bytea literal cast to hll. */
-const literal = (sketch: PostgresHyperLogLog): string => `'\\x${toHex(sketch.toBytes())}'::bytea::hll`;
+const literal = (sketch: PostgresHyperLogLog): string => `'\\x${sketch.toBytes().toHex()}'::bytea::hll`;
 const SHAPES: [parameters: PostgresParameters, sql: string][] = [
   [{ precision: 11, registerBits: 5, explicitThreshold: 'auto', sparse: true }, '11, 5, -1, 1'],
   [{ precision: 14, registerBits: 5, explicitThreshold: 0, sparse: true }, '14, 5, 0, 1'],
@@ -41,7 +40,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     for (const n of [1, 4, 5, 100, 129, 257, 1000, 5000, 60_000]) {
       const ours = of(keys(0, n), parameters);
       const bytes = theirs(n, sql);
-      expect(toHex(ours.toBytes()), `${n} keys`).toBe(bytes);
+      expect(ours.toBytes().toHex(), `${n} keys`).toBe(bytes);
       const [counted] = postgres.query(`SELECT hll_cardinality(${literal(ours)})`);
       // Six and seven bits overflow the extension's 2^(2^width − 2 + log2m): there its own answer is wrong.
       if (parameters.registerBits < 6 || n <= 257)
@@ -57,12 +56,12 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     const sketch = of(keys(0, 60_000), { precision: 13, registerBits: 6, explicitThreshold: 0 });
     // Version 2.17 returns NaN here, because 2^(2^width − 2 + log2m) overflows 64 bits. The bytes are correct.
     expect(postgres.query(`SELECT hll_cardinality(${literal(sketch)})`)).toHaveLength(1);
-    expect(toHex(sketch.toBytes())).toBe(theirs(60_000, '13, 6, 0, 1'));
+    expect(sketch.toBytes().toHex()).toBe(theirs(60_000, '13, 6, 0, 1'));
     expect(Math.abs(sketch.cardinality() / 60_000 - 1)).toBeLessThan(0.05);
   });
 
   test('an empty sketch', () => {
-    expect(postgres.query('SELECT hll_empty()::text')).toEqual([`\\x${toHex(of([]).toBytes())}`]);
+    expect(postgres.query('SELECT hll_empty()::text')).toEqual([`\\x${of([]).toBytes().toHex()}`]);
     expect(postgres.query(`SELECT hll_cardinality(${literal(of([]))})`)).toEqual(['0']);
   });
 
@@ -76,7 +75,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
       const other = theirs(k, sql, Math.floor(n / 2));
       const [united] = postgres.query(`SELECT hll_union(${literal(ours)}, '\\x${other}'::hll)::text`);
       const merged = ours.clone().merge(PostgresHyperLogLog.fromBytes(Buffer.from(other, 'hex')));
-      expect(`\\x${toHex(merged.toBytes())}`).toBe(united);
+      expect(`\\x${merged.toBytes().toHex()}`).toBe(united);
     }
   });
 
@@ -84,7 +83,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     const sketch = of(keys(0, 100));
     for (const representation of ['explicit', 'sparse', 'full'] as const) {
       const [count] = postgres.query(
-        `SELECT round(hll_cardinality('\\x${toHex(sketch.toBytes({ representation }))}'::hll))`,
+        `SELECT round(hll_cardinality('\\x${sketch.toBytes({ representation }).toHex()}'::hll))`,
       );
       expect(Math.abs(Number(count) - 100)).toBeLessThan(8);
     }
@@ -94,7 +93,7 @@ describeWith([POSTGRES, POSTGRES_HLL], 'PostgreSQL with hll', () => {
     const one = (key: string | Uint8Array | number | bigint): string => {
       const sketch = PostgresHyperLogLog.create();
       sketch.add(key);
-      return `\\x${toHex(sketch.toBytes())}`;
+      return `\\x${sketch.toBytes().toHex()}`;
     };
     const [row] = postgres.query(
       `SELECT ${[

@@ -364,10 +364,9 @@ describe('requests and replies', () => {
     test(`replies: ${law.name}`, law.check);
 
   test('have a stable encoding', () => {
-    const hex = (frame: Uint8Array): string => Buffer.from(frame).toString('hex');
     expect([
-      ...questions.map((each) => hex(encodeRequest(each))),
-      ...replies.map((each) => hex(encodeReply(each))),
+      ...questions.map((each) => encodeRequest(each).toHex()),
+      ...replies.map((each) => encodeReply(each).toHex()),
     ]).toEqual([
       '010178',
       '010261206c6f6e676572206f6e65',

@@ -226,7 +226,7 @@ describe('frames', () => {
 
   test('of version 1 are frozen', () => {
     const frozen = ['ff0100ac0202', 'ff0101010178017909'];
-    expect(samples.map((sample) => Buffer.from(encodeExchangeFrame(sample)).toString('hex'))).toEqual(frozen);
+    expect(samples.map((sample) => encodeExchangeFrame(sample).toHex())).toEqual(frozen);
     expect(frozen.map((hex) => decodeExchangeFrame(Buffer.from(hex, 'hex')))).toEqual(samples);
   });
 

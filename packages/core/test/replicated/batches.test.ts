@@ -1,5 +1,4 @@
 /** Which calls share a batch, and how each of them gets its own outcome. */
-import { hexToBytes } from '@noble/hashes/utils.js';
 import { describe, expect, test } from 'vitest';
 import {
   decodeBatch,
@@ -19,9 +18,11 @@ import { manualTime, observed, peers, scriptedNetwork } from '../service/fakes.t
 describe('frozen samples of format level 4', () => {
   test('a batch and its results keep their bytes', () => {
     const calls = [encodeCall('add', [1]), encodeCall('add', [2], 3)];
-    const batch = hexToBytes('05020702826361646401080403826361646402');
+    const batch = Uint8Array.fromHex('05020702826361646401080403826361646402');
     expect([encodeBatch(calls), decodeBatch(batch)]).toEqual([batch, calls]);
-    expect(encodeBatchResults([Uint8Array.of(0, 1), Uint8Array.of(0, 3)])).toEqual(hexToBytes('02020001020003'));
+    expect(encodeBatchResults([Uint8Array.of(0, 1), Uint8Array.of(0, 3)])).toEqual(
+      Uint8Array.fromHex('02020001020003'),
+    );
     expect(MAX_BATCH_RESULT_BYTES).toBe(524_288);
   });
 
@@ -31,7 +32,7 @@ describe('frozen samples of format level 4', () => {
     ['trailing bytes', '0501010200'],
     ['65 calls', `0541${'0102'.repeat(65)}`],
   ])('a batch with %s is rejected', (_, hex) => {
-    expect(() => decodeBatch(hexToBytes(hex))).toThrow(expect.objectContaining({ name: 'DecodeError' }));
+    expect(() => decodeBatch(Uint8Array.fromHex(hex))).toThrow(expect.objectContaining({ name: 'DecodeError' }));
   });
 });
 

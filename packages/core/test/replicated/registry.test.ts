@@ -9,8 +9,6 @@ import {
   type SystemCommand,
 } from '../../src/replicated/registry.ts';
 
-const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));
-const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const after = (...commands: SystemCommand[]) =>
   commands.reduce((registry, command, i) => applySystemCommand(registry, command, i + 1), EMPTY_REGISTRY);
 
@@ -28,17 +26,17 @@ const LEARNER: SystemCommand[] = [INVITE, claim('n4', 1), { type: 'activate', id
 describe('frozen samples', () => {
   test('a snapshot that uses no feature of version 2 keeps the bytes of version 1', () => {
     const hex = '01010163016b0302026e310303613a310164010100026e320103623a31000100000009';
-    const snapshot = decodeRegistry(bytesOf(hex));
+    const snapshot = decodeRegistry(Uint8Array.fromHex(hex));
     expect(snapshot.members).toMatchObject([
       { id: 'n1', state: 'active', isLearner: false, invitedAs: '' },
       { id: 'n2', state: 'invited', address: 'b:1' },
     ]);
-    expect(hexOf(encodeRegistry(snapshot))).toBe(hex);
+    expect(encodeRegistry(snapshot).toHex()).toBe(hex);
   });
 
   test('a snapshot with a learner is written in version 2', () => {
     const snapshot = { ...after(...LEARNER, { type: 'promote', id: 'n4' }), now: 9 };
-    expect(hexOf(encodeRegistry(snapshot))).toBe('020100000401026e340503613a31016403000109696e76697465642d3104000009');
+    expect(encodeRegistry(snapshot).toHex()).toBe('020100000401026e340503613a31016403000109696e76697465642d3104000009');
     expect(decodeRegistry(encodeRegistry(snapshot))).toEqual(snapshot);
   });
 
@@ -55,30 +53,36 @@ describe('frozen samples', () => {
       { type: 'resetClock' },
     );
     const hex = '030100000100000009020501';
-    expect(hexOf(encodeRegistry({ ...raised, now: 9 }))).toBe(hex);
-    expect(decodeRegistry(bytesOf(hex))).toEqual({ ...raised, now: 9, formatLevel: 2, indexOffset: 5, clockEpoch: 1 });
+    expect(encodeRegistry({ ...raised, now: 9 }).toHex()).toBe(hex);
+    expect(decodeRegistry(Uint8Array.fromHex(hex))).toEqual({
+      ...raised,
+      now: 9,
+      formatLevel: 2,
+      indexOffset: 5,
+      clockEpoch: 1,
+    });
   });
 
   test('a snapshot at format level 7 is written in version 7 only while the alarm is paused', () => {
     const raise = { type: 'raiseLevel', level: 7, epoch: 0 } as const;
     const paused = { ...after(raise, { type: 'setAlarmPaused', isPaused: true }), now: 9 };
-    expect(hexOf(encodeRegistry(paused))).toBe('0701000001000000090700000100000000000000000001');
+    expect(encodeRegistry(paused).toHex()).toBe('0701000001000000090700000100000000000000000001');
     expect(decodeRegistry(encodeRegistry(paused))).toEqual(paused);
     expect(encodeRegistry({ ...paused, isAlarmPaused: false })[0]).toBe(6);
   });
 
   test('without a paused alarm, a snapshot at format level 7 differs from one at level 6 only in its level', () => {
     const [six, seven] = [6, 7].map((level) => ({ ...after({ type: 'raiseLevel', level, epoch: 0 }), now: 9 }));
-    expect([six!, seven!].map((each) => hexOf(encodeRegistry(each)))).toEqual([
+    expect([six!, seven!].map((each) => encodeRegistry(each).toHex())).toEqual([
       '06010000010000000906000001000000000000000000',
       '06010000010000000907000001000000000000000000',
     ]);
     expect(decodeRegistry(encodeRegistry(seven!))).toEqual(seven);
-    expect(hexOf(encodeLevelEntry(7, 3))).toBe(`02${'00'.repeat(18)}01100703`);
+    expect(encodeLevelEntry(7, 3).toHex()).toBe(`02${'00'.repeat(18)}01100703`);
   });
 
   test('the entry that raises the format level has version 2', () => {
-    expect(hexOf(encodeLevelEntry(2, 3))).toBe(`02${'00'.repeat(18)}01100203`);
+    expect(encodeLevelEntry(2, 3).toHex()).toBe(`02${'00'.repeat(18)}01100203`);
   });
 
   test.each<[string, SystemCommand]>([
@@ -95,8 +99,8 @@ describe('frozen samples', () => {
     ['010e026e3203', { type: 'approve', id: 'n2', epoch: 3 }],
     ['010f026e3203623a31', { type: 'move', id: 'n2', address: 'b:1' }],
   ])('%s is the command %j', (hex, command) => {
-    expect(decodeSystemCommand(bytesOf(hex))).toEqual(command);
-    expect(hexOf(encodeSystemCommand(command))).toBe(hex);
+    expect(decodeSystemCommand(Uint8Array.fromHex(hex))).toEqual(command);
+    expect(encodeSystemCommand(command).toHex()).toBe(hex);
   });
 });
 
@@ -145,8 +149,8 @@ test.each<[string, SystemCommand[], SystemCommand]>([
 test('an entry or a snapshot of a later format level is refused with the remedy', () => {
   const message = new RegExp(`format level.*supports only levels up to ${FORMAT_LEVEL}. Run the same release`);
   expect(() => after({ ...RAISE, level: FORMAT_LEVEL + 1 })).toThrow(message);
-  expect(() => decodeRegistry(bytesOf(`030100000100000009${hexOf(Uint8Array.of(FORMAT_LEVEL + 1))}0501`))).toThrow(
-    message,
-  );
-  expect(() => decodeRegistry(bytesOf('08'))).toThrow(message);
+  expect(() =>
+    decodeRegistry(Uint8Array.fromHex(`030100000100000009${Uint8Array.of(FORMAT_LEVEL + 1).toHex()}0501`)),
+  ).toThrow(message);
+  expect(() => decodeRegistry(Uint8Array.fromHex('08'))).toThrow(message);
 });

@@ -16,9 +16,6 @@ import { checkImplements } from '../../src/replicated/releases/versions.ts';
 import { releaseStatus } from '../../src/service/releases/status.ts';
 import { firstDifference } from '../../src/values/difference.ts';
 
-const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
-const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));
-
 /** Applies each command in the epoch that it finds. */
 const after = (registry: Registry, ...commands: SystemCommand[]) =>
   commands.reduce(
@@ -70,22 +67,22 @@ describe('frozen samples of format level 3', () => {
     ['012107', { type: 'migrate', epoch: 7 }],
     ['0122017807', { type: 'failMigration', error: 'x', epoch: 7 }],
   ])('%s is the command %j', (hex, command) => {
-    expect(hexOf(encodeSystemCommand(command))).toBe(hex);
-    expect(decodeSystemCommand(bytesOf(hex))).toEqual(command);
+    expect(encodeSystemCommand(command).toHex()).toBe(hex);
+    expect(decodeSystemCommand(Uint8Array.fromHex(hex))).toEqual(command);
   });
 
   test('the snapshot has version 4', () => {
     const snapshot = { ...after(EMPTY_REGISTRY, publish('a'), RAISE, deploy('a', MIGRATING), REQUEST), now: 9 };
-    expect(hexOf(encodeRegistry(snapshot))).toBe(
+    expect(encodeRegistry(snapshot).toHex()).toBe(
       '04010163016b040101610301610164010101016601000000000009030000010101660101010161016402020101660101000101016601010001010001',
     );
     expect(decodeRegistry(encodeRegistry(snapshot))).toEqual(snapshot);
   });
 
   test('only a signature above 1 is written', () => {
-    expect([1, 2].map((signature) => hexOf(encodeCall('f', [5], signature)))).toEqual(['0282616605', '040282616605']);
-    expect(decodeCall(bytesOf('040282616605'))).toEqual({ name: 'f', signature: 2, args: [5] });
-    expect(() => decodeCall(bytesOf('040182616605'))).toThrow('at least 2');
+    expect([1, 2].map((signature) => encodeCall('f', [5], signature).toHex())).toEqual(['0282616605', '040282616605']);
+    expect(decodeCall(Uint8Array.fromHex('040282616605'))).toEqual({ name: 'f', signature: 2, args: [5] });
+    expect(() => decodeCall(Uint8Array.fromHex('040182616605'))).toThrow('at least 2');
   });
 });
 
@@ -215,8 +212,8 @@ describe('migration attempts', () => {
     ['01360a', ABORT],
     ['0137017807', { type: 'rejectActivation', rejection: 'x', epoch: 7 }],
   ])('%s is the command %j', (hex, command) => {
-    expect(hexOf(encodeSystemCommand(command))).toBe(hex);
-    expect(decodeSystemCommand(bytesOf(hex))).toEqual(command);
+    expect(encodeSystemCommand(command).toHex()).toBe(hex);
+    expect(decodeSystemCommand(Uint8Array.fromHex(hex))).toEqual(command);
   });
 });
 
@@ -276,8 +273,8 @@ describe('the paths of the state, from format level 6', () => {
 
   test('the entry has a frozen format, and a snapshot keeps the paths', () => {
     const hex = '015a01610164010101016601010000010207ac0200010000';
-    expect(hexOf(encodeSystemCommand(withPaths('a', [7, 300])))).toBe(hex);
-    expect(decodeSystemCommand(bytesOf(hex))).toEqual(withPaths('a', [7, 300]));
+    expect(encodeSystemCommand(withPaths('a', [7, 300])).toHex()).toBe(hex);
+    expect(decodeSystemCommand(Uint8Array.fromHex(hex))).toEqual(withPaths('a', [7, 300]));
     const snapshot = { ...atLevel6(...FIRST), now: 9 };
     expect(decodeRegistry(encodeRegistry(snapshot))).toEqual(snapshot);
   });

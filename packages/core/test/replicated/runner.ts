@@ -19,9 +19,7 @@ export function level7RunnerOf(state: object, types?: object, host?: RunnerHost)
   return runner;
 }
 
-export const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-
-export const bytesOf = ({ state, format }: CommandRunner): string => hex(encodeValue(state, 'state', true, format));
+export const bytesOf = ({ state, format }: CommandRunner): string => encodeValue(state, 'state', true, format).toHex();
 
 /** Returns the result of a command, or throws `CommandFailed`. */
 export const call = (runner: CommandRunner, command: (state) => unknown, facts = FACTS) =>

@@ -9,7 +9,6 @@ import {
   type ServiceReply,
 } from '../../src/replicated/wire-format.ts';
 
-const bytesOf = (hex: string) => Uint8Array.from(Buffer.from(hex, 'hex'));
 const peers = [{ id: 'n2', address: 'b:1' }];
 const view = { clusterId: 'c1', lastIndex: 300, members: peers };
 const submit = { type: 'submit', command: Uint8Array.of(7), ticket: Uint8Array.of(8), timeoutMs: 2_000 } as const;
@@ -34,8 +33,8 @@ test.each<[string, RequestBody]>([
   ['08640473686f70026e31', { type: 'foundersLevel' }],
 ])('the request %s is read and written unchanged', (hex, body) => {
   const request = { ...body, cluster: 'shop', to: 'n1' };
-  expect(decodeRequest(bytesOf(hex))).toMatchObject(request);
-  expect(encodeRequest(request)).toEqual(bytesOf(hex));
+  expect(decodeRequest(Uint8Array.fromHex(hex))).toMatchObject(request);
+  expect(encodeRequest(request)).toEqual(Uint8Array.fromHex(hex));
 });
 
 test.each<[string, number, ServiceReply]>([
@@ -52,13 +51,13 @@ test.each<[string, number, ServiceReply]>([
   ['075a01', 7, { type: 'largeIncarnations', hasStarted: true }],
   ['086401640902633108', 8, { type: 'foundersLevel', diskId: 'd', maxLevel: 9, clusterId: 'c1', recordedLevel: 8 }],
 ])('the reply %s of version %i is read and written unchanged', (hex, version, reply) => {
-  expect(decodeReply(bytesOf(hex))).toMatchObject(reply);
-  expect(encodeReply(reply, version)).toEqual(bytesOf(hex));
+  expect(decodeReply(Uint8Array.fromHex(hex))).toMatchObject(reply);
+  expect(encodeReply(reply, version)).toEqual(Uint8Array.fromHex(hex));
 });
 
 test.each(['01040473686f70026e3101070108d00f', '01050473686f70026e31010901d00f'])(
   'the call %s of version 1 is refused, because it could be meant for another cluster of the same name',
   (hex) => {
-    expect(() => decodeRequest(bytesOf(hex))).toThrow('kind');
+    expect(() => decodeRequest(Uint8Array.fromHex(hex))).toThrow('kind');
   },
 );

@@ -440,7 +440,6 @@ describe('properties', () => {
 });
 
 test('version 1 of commands, results and tables is frozen', () => {
-  const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
   const payload = Uint8Array.of(0xaa);
   expect(
     [
@@ -449,16 +448,16 @@ test('version 1 of commands, results and tables is frozen', () => {
       { type: 'keepAlive', session: 300, firstUnanswered: 3 } as const,
       { type: 'close', session: 300 } as const,
       { type: 'plain', payload } as const,
-    ].map((command) => hex(encodeCommand(command))),
+    ].map((command) => encodeCommand(command).toHex()),
   ).toEqual(['e473730101', 'e473730102ac020201aa', 'e473730103ac0203', 'e473730104ac02', 'e473730105aa']);
-  expect(hex(encodeResult({ outcome: 'applied', result: payload }))).toBe('0101aa');
-  expect(hex(encodeResult({ outcome: 'opened', session: 300 }))).toBe('0102ac02');
-  expect(hex(encodeResult({ outcome: 'session-expired' }))).toBe('0105');
+  expect(encodeResult({ outcome: 'applied', result: payload }).toHex()).toBe('0101aa');
+  expect(encodeResult({ outcome: 'opened', session: 300 }).toHex()).toBe('0102ac02');
+  expect(encodeResult({ outcome: 'session-expired' }).toHex()).toBe('0105');
 
   const log = new Log({ expireAfterMs: 1000, maxSessions: 3, maxUnanswered: 4 });
   log.timeMs = 7;
   log.write(log.open(), 2, 'a', 2);
-  expect(hex(log.machine.snapshot())).toBe('e4737374010e000000e8070304010107020102030101315b2261225d');
+  expect(log.machine.snapshot().toHex()).toBe('e4737374010e000000e8070304010107020102030101315b2261225d');
 });
 
 test('a clone of a session machine has the same fingerprint', () => {

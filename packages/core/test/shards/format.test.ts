@@ -1,6 +1,5 @@
 /** `frozen-v1.json` is the log of shard 1 of 3, with its results and two snapshots. It must never change. */
 import { readFileSync } from 'node:fs';
-import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { expect, test } from 'vitest';
 import { SHARD_COMMANDS } from '../../src/replicated/shards/commands.ts';
 import type { ShardState } from '../../src/replicated/shards/state.ts';
@@ -14,12 +13,12 @@ const { snapshots, log, finalState } = JSON.parse(readFileSync(new URL('frozen-v
 test.each(snapshots)(
   'the log of format 1 replays exactly from the snapshot after $entries entries',
   ({ entries, state }) => {
-    const shard = new PlainShard(decodeValue(hexToBytes(state)) as ShardState);
+    const shard = new PlainShard(decodeValue(Uint8Array.fromHex(state)) as ShardState);
     for (const { name, kind, index, call, result } of log.slice(entries)) {
       Object.assign(shard.context, { index, now: 10 * index, clusterId: 'c1' });
-      expect(bytesToHex(shard.apply(kind, hexToBytes(call))), name).toBe(result);
+      expect(shard.apply(kind, Uint8Array.fromHex(call)).toHex(), name).toBe(result);
     }
-    expect(bytesToHex(encodeValue(shard.state, 'state'))).toBe(finalState);
+    expect(encodeValue(shard.state, 'state').toHex()).toBe(finalState);
   },
 );
 
@@ -31,7 +30,7 @@ test('the short form of a command on one key keeps its bytes, and has no effect 
   const shard = new PlainShard(openShard(0, 1));
   // ['append', 'a', [7]] and [[7]] in CBOR, after the first byte of every call and result.
   const [call, result] = [log[0].call.slice(0, 2), log[0].result.slice(0, 2)];
-  const append = () => bytesToHex(shard.apply('call', hexToBytes(`${call}8366617070656e6461618107`)));
+  const append = () => shard.apply('call', Uint8Array.fromHex(`${call}8366617070656e6461618107`)).toHex();
   shard.state.lockedKeys.add('a');
   expect(append()).toBe(`${result}f6`);
   shard.state.lockedKeys.clear();

@@ -8,8 +8,7 @@ import { CborWriter } from '../../src/values/cbor/writer.ts';
 import { decodeValue, encodeValue } from '../../src/values/values.ts';
 import * as oracle from './cborg-values.ts';
 
-const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
-const encoded = (value: unknown) => hex(encodeValue(value, 'state', true));
+const encoded = (value: unknown) => encodeValue(value, 'state', true).toHex();
 const nested = (depth: number, inner = '') => JSON.parse(`${'['.repeat(depth)}${inner}${']'.repeat(depth)}`);
 
 const LIMITS = [24, 2 ** 8, 2 ** 16, 2 ** 32, 2 ** 53].flatMap((limit) => [limit - 1, limit, -limit, -limit - 1]);
@@ -62,8 +61,8 @@ describe('encoding', () => {
       while (!scanner.advance(1));
       const encoder = new Encoder(source, scanner.shared, writer);
       while (!encoder.advance(1));
-      const expected = hex(oracle.encodeValue(value, 'state', true));
-      expect([encoded(value), hex(writer.take())]).toEqual([expected, expected]);
+      const expected = oracle.encodeValue(value, 'state', true).toHex();
+      expect([encoded(value), writer.take().toHex()]).toEqual([expected, expected]);
     });
     await fc.assert(property, { seed: 1, numRuns: 200 });
   });
@@ -72,7 +71,7 @@ describe('encoding', () => {
     const sized = (length: number) => ['a'.repeat(length), '€'.repeat(length), new Uint8Array(length).fill(1)];
     for (const value of [LIMITS, 0n, '\x80', nested(500, '1'), ...[0, 8, 23, 24, 33, 64, 256, 65_536].map(sized)]) {
       const bytes = oracle.encodeValue(value, 'state');
-      expect([encoded(value), outcomeOf(decodeValue, bytes)]).toEqual([hex(bytes), hex(bytes)]);
+      expect([encoded(value), outcomeOf(decodeValue, bytes)]).toEqual([bytes.toHex(), bytes.toHex()]);
     }
   });
 
@@ -132,7 +131,7 @@ describe('decoding', () => {
       const bytes = encodeValue(value, 'state');
       const decoder = new Decoder();
       for (let at = 0; at < bytes.length; at += size) decoder.write(bytes.subarray(at, at + size));
-      expect(encoded(decoder.end())).toBe(hex(bytes));
+      expect(encoded(decoder.end())).toBe(bytes.toHex());
     });
     await fc.assert(property, { seed: 2, numRuns: 100 });
   });

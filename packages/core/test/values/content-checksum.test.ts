@@ -10,9 +10,9 @@ import { copyValue, encodeValue } from '../../src/values/values.ts';
 
 const format = fullFormat([]);
 const checksumOf = async (state: unknown) => (await new StateSerializer({ state, format }).checksums(6))[0]!;
-const hex = (text: string) => Buffer.from(text, 'hex');
 const sha256 = (...parts: Uint8Array[]) => createHash('sha256').update(Buffer.concat(parts)).digest('hex');
-const digestItem = (...parts: Uint8Array[]) => Buffer.concat([hex('c67840'), Buffer.from(sha256(...parts))]);
+const digestItem = (...parts: Uint8Array[]) =>
+  Buffer.concat([Uint8Array.fromHex('c67840'), Buffer.from(sha256(...parts))]);
 const encoded = (value: unknown) => encodeValue(value, 'state');
 const nested = (depth: number, inner: unknown) => Array.from({ length: depth }).reduce((child) => [child], inner);
 
@@ -81,19 +81,21 @@ test.each([
   ['an array of numbers', (extra: number) => Array(30 + extra).fill(0)],
 ])('%s is replaced by its digest above a fixed size', async (_, make) => {
   expect(sha256(encoded(make(0)))).toContain(await checksumOf(make(0)));
-  expect(sha256(hex('81'), digestItem(encoded(make(1))))).toContain(await checksumOf([make(1)]));
+  expect(sha256(Uint8Array.fromHex('81'), digestItem(encoded(make(1))))).toContain(await checksumOf([make(1)]));
 });
 
 test('a container is hashed in blocks of more than 32 KiB', async () => {
   const text = 'x'.repeat(2 ** 15 - 4);
-  const block = digestItem(hex('83'), encoded(text), hex('01'));
-  expect(sha256(hex('81'), digestItem(block, hex('02')))).toContain(await checksumOf([[text, 1, 2]]));
+  const block = digestItem(Uint8Array.fromHex('83'), encoded(text), Uint8Array.fromHex('01'));
+  expect(sha256(Uint8Array.fromHex('81'), digestItem(block, Uint8Array.fromHex('02')))).toContain(
+    await checksumOf([[text, 1, 2]]),
+  );
 });
 
 test.each([0, 14, 15, 16])('a cycle below %i levels refers to a depth, and later to a number', async (depth) => {
   const cycle: unknown[] = [];
   cycle.push([cycle]);
-  const bytes = [hex(`${'81'.repeat(depth)}828181c7`), encoded(depth + 1), hex('c801')];
+  const bytes = [Uint8Array.fromHex(`${'81'.repeat(depth)}828181c7`), encoded(depth + 1), Uint8Array.fromHex('c801')];
   expect(sha256(...bytes)).toContain(await checksumOf(nested(depth, [cycle, cycle])));
 });
 

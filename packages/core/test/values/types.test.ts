@@ -43,7 +43,6 @@ const zeros = (length: number) => new Box(new Uint8Array(length));
 const typesOf = (types: unknown, state: object = {}) => handlersOf({ types, state, commands: {} }).types;
 const types = typesOf({ b: { class: Box, maxArgumentBytes: 2_048 } });
 const format = fullFormat(types);
-const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const encoded = (value: unknown, as = format) => encodeValue(value, 'state', true, as);
 const custom = { is: () => true, toBytes: (value: Box) => value.toBytes(), fromBytes: Box.fromBytes };
 const chain = (length: number, end: unknown) => Array.from({ length }).reduce((next) => ({ next }), end);
@@ -51,7 +50,7 @@ const chain = (length: number, end: unknown) => Array.from({ length }).reduce((n
 describe('a value of a registered type', () => {
   test('has a stable encoding, and keeps its identity when it is decoded byte by byte', () => {
     const bytes = encoded(Array(2).fill(box(7)));
-    expect(hex(bytes)).toBe('82d81cd81b8263783a624107d81d00');
+    expect(bytes.toHex()).toBe('82d81cd81b8263783a624107d81d00');
     const decoder = new Decoder(format);
     for (const byte of bytes) decoder.write(Uint8Array.of(byte));
     const [first, second] = decoder.end() as Box[];
@@ -144,7 +143,7 @@ test.each<[string, SystemCommand]>([
   ['013c01a00100010162', { type: 'createWithTypes', state: Uint8Array.of(0xa0), active }],
   ['013d016101640101000001016200010007', { type: 'deployWithTypes', deployment, epoch: 7 }],
 ])('the log entry %s is stable', (bytes, command) => {
-  expect(hex(encodeSystemCommand(command))).toBe(bytes);
+  expect(encodeSystemCommand(command).toHex()).toBe(bytes);
   expect(decodeSystemCommand(encodeSystemCommand(command))).toEqual(command);
 });
 

@@ -76,7 +76,7 @@ describe('service values', () => {
 
   test('the format is stable', () => {
     const value = { b: [1, -1.5, 'x', null], a: new Set([2n]), m: new Map([[true, new Date(3)]]) };
-    expect(Buffer.from(encodeValue(value, 'state')).toString('hex')).toBe(
+    expect(encodeValue(value, 'state').toHex()).toBe(
       'a361628401fbbff80000000000006178f66161d9010281c24102616dd90103a1f5d81b82644461746503',
     );
   });

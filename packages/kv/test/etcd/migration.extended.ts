@@ -15,7 +15,7 @@ const timeoutMs = 60_000;
 async function contentsOf(kv: Kv) {
   const { entries } = await kv.list({ prefix: '' });
   return entries.map(({ key, value, createRevision, modRevision, version, lease }) =>
-    [key, Buffer.from(value).toString('hex'), createRevision, modRevision, version, lease].join(' '),
+    [key, value.toHex(), createRevision, modRevision, version, lease].join(' '),
   );
 }
 

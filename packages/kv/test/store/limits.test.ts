@@ -20,7 +20,7 @@ test.each([
 test('the encoding of a large-txn command is frozen', () => {
   const frozen = '020a076404000102000161016200';
   const command = { type: 'large-txn', tag: 7, quotaBytes: 100, request: txn(put('a', 'b')) } as const;
-  expect(Buffer.from(encodeCommand(command)).toString('hex')).toBe(frozen);
+  expect(encodeCommand(command).toHex()).toBe(frozen);
   expect(decodeCommand(new Uint8Array(Buffer.from(frozen, 'hex')))).toMatchObject(command);
 });
 

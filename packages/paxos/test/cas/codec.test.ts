@@ -1,4 +1,4 @@
-import { describeFormat, fromHex, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
+import { describeFormat, rejectionOf, retainedBytes } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
 import { pairOf, withBuiltIn } from '../../src/cas/change.ts';
 import { OVERHEAD_BYTES } from '../../src/cas/codec/limits.ts';
@@ -111,9 +111,9 @@ describe('decoding rejects a frame and names the field', () => {
 
 test('a decoded value does not retain the buffer of its frame or log segment', () => {
   for (const [name, text] of Object.entries(frozen.messages))
-    expect(retainedBytes(fromHex(text), decodeMessage), name).toBeLessThan(text.length);
+    expect(retainedBytes(Uint8Array.fromHex(text), decodeMessage), name).toBeLessThan(text.length);
   for (const [name, text] of Object.entries(frozen.records))
-    expect(retainedBytes(fromHex(text), decodeRecords), name).toBeLessThan(text.length);
+    expect(retainedBytes(Uint8Array.fromHex(text), decodeRecords), name).toBeLessThan(text.length);
 });
 
 test('the argument of a request does not retain the buffer of its command', () => {

@@ -1,5 +1,4 @@
 /** Bundles from end to end: their format, their signatures, and the client's use of them. */
-import { toHex } from '@dsys/scenario-kit/formats';
 import { requestReply } from '@dsys/transport';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { bundledAs, guardOf, signAs, signBundle } from '../../sim/symbolic.ts';
@@ -25,7 +24,7 @@ describe('the format of a bundle', () => {
   const encoded = bundledAs(cluster, 'c1', at(1, 300));
 
   test('is frozen', () => {
-    expect(toHex(encoded)).toBe(frozen.bundle);
+    expect(encoded.toHex()).toBe(frozen.bundle);
     expect(decodeRequests(cluster, encoded)).toMatchObject(at(1, 300));
   });
 

@@ -1,4 +1,4 @@
-import { describeFormat, toHex } from '@dsys/scenario-kit/formats';
+import { describeFormat } from '@dsys/scenario-kit/formats';
 import { expect, test } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../src/codec/messages.ts';
 import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
@@ -54,7 +54,7 @@ test.each([
   [2, textsOfVersion2(cluster), frozen2.texts],
   [3, textsOfVersion3(cluster), frozen3.texts],
 ])('the signed payloads of version %i are frozen, because signatures outlive a release', (_, texts, expected) => {
-  expect(Object.fromEntries(texts.map(([name, text]) => [name, toHex(text)]))).toEqual(expected);
+  expect(Object.fromEntries(texts.map(([name, text]) => [name, text.toHex()]))).toEqual(expected);
 });
 
 test('a message is rejected in any version other than that of its kind', () => {

@@ -9,10 +9,9 @@ import { PublicKey, SigningKey } from '../../src/keys/index.ts';
 import { nativeEd25519 } from '../../src/keys/native.ts';
 import { PUBLISHED, RFC_8032 } from './ed25519-edges.ts';
 
-const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'));
 const { Point } = ed25519;
 const { Fn } = Point;
-const little = (number: bigint) => bytes(number.toString(16).padStart(64, '0')).reverse();
+const little = (number: bigint) => Uint8Array.fromHex(number.toString(16).padStart(64, '0')).reverse();
 const numberOf = (encoded: Uint8Array) => BigInt(`0x${Buffer.from(encoded).reverse().toString('hex')}`);
 
 const native = nativeEd25519()!;
@@ -23,7 +22,7 @@ const libraries = [
 
 describe.each(libraries)('%s', (_name, library) => {
   test('signs and verifies the test vector of RFC 8032 §7.1', () => {
-    const [seed, publicKey, message, signature] = RFC_8032.map(bytes) as [
+    const [seed, publicKey, message, signature] = RFC_8032.map((hex) => Uint8Array.fromHex(hex)) as [
       Uint8Array,
       Uint8Array,
       Uint8Array,
@@ -31,7 +30,7 @@ describe.each(libraries)('%s', (_name, library) => {
     ];
     expect(library.signer(seed)(message)).toEqual(signature);
     expect(library.verifier(publicKey)(message, signature)).toBe(true);
-    expect(library.verifier(publicKey)(bytes('af83'), signature)).toBe(false);
+    expect(library.verifier(publicKey)(Uint8Array.fromHex('af83'), signature)).toBe(false);
     expect(library.verifier(publicKey)(message, signature.subarray(1))).toBe(false);
   });
 
@@ -39,8 +38,10 @@ describe.each(libraries)('%s', (_name, library) => {
     // A signer can choose R = r·B + T, where T has small order. S then satisfies the equation except for T.
     const secret = 7n;
     const key = Point.BASE.multiply(secret).toBytes();
-    const message = bytes('00');
-    const torsion = Point.fromBytes(bytes('c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a'));
+    const message = Uint8Array.fromHex('00');
+    const torsion = Point.fromBytes(
+      Uint8Array.fromHex('c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a'),
+    );
     const signed = (r: bigint, encodedR: Uint8Array, more = 0n) => {
       const k = numberOf(sha512(Buffer.concat([encodedR, key, message]))) % Fn.ORDER;
       return new Uint8Array(Buffer.concat([encodedR, little(((r + k * secret) % Fn.ORDER) + more)]));
@@ -59,13 +60,17 @@ describe.each(libraries)('%s', (_name, library) => {
 
 test('B19: every published edge case is rejected, either by key validation or by both libraries', () => {
   const taken = PUBLISHED.filter(([key, message, signature]) => {
-    if (checkPoint(bytes(key)) !== null) return false;
-    return libraries.some(([, library]) => library.verifier(bytes(key))(bytes(message), bytes(signature)));
+    if (checkPoint(Uint8Array.fromHex(key)) !== null) return false;
+    return libraries.some(([, library]) =>
+      library.verifier(Uint8Array.fromHex(key))(Uint8Array.fromHex(message), Uint8Array.fromHex(signature)),
+    );
   });
   expect(taken).toEqual([]);
   // Without key validation, some of them would be accepted.
   const without = PUBLISHED.map(([key, ...rest]) =>
-    native.verifier(bytes(key))(...(rest.map(bytes) as [Uint8Array, Uint8Array])),
+    native.verifier(Uint8Array.fromHex(key))(
+      ...(rest.map((hex) => Uint8Array.fromHex(hex)) as [Uint8Array, Uint8Array]),
+    ),
   );
   expect(without.filter(Boolean).length).toBeGreaterThan(0);
 });
@@ -78,8 +83,10 @@ describe('a key', () => {
     const publicKey = PublicKey.from(pair.publicKey.export({ type: 'spki', format: 'pem' }) as string);
     expect(publicKey.toString()).toBe(key.publicKey.toString());
     expect(PublicKey.from(publicKey.toString()).bytes).toEqual(publicKey.bytes);
-    expect(PublicKey.from(publicKey.bytes).verify(bytes('01'), key.sign(bytes('01')))).toBe(true);
-    expect(publicKey.verify(bytes('02'), key.sign(bytes('01')))).toBe(false);
+    expect(PublicKey.from(publicKey.bytes).verify(Uint8Array.fromHex('01'), key.sign(Uint8Array.fromHex('01')))).toBe(
+      true,
+    );
+    expect(publicKey.verify(Uint8Array.fromHex('02'), key.sign(Uint8Array.fromHex('01')))).toBe(false);
   });
 
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
@@ -87,7 +94,12 @@ describe('a key', () => {
   const pem = pemOf(privateKey);
   const expected = SigningKey.from(pem).publicKey;
   const seed = Buffer.from(privateKey.export({ format: 'jwk' }).d!, 'base64url');
-  const version2 = Buffer.concat([bytes('3051020101300506032b657004220420'), seed, bytes('812100'), expected.bytes]);
+  const version2 = Buffer.concat([
+    Uint8Array.fromHex('3051020101300506032b657004220420'),
+    seed,
+    Uint8Array.fromHex('812100'),
+    expected.bytes,
+  ]);
 
   test.each([
     ['CRLF and a byte order mark', `\ufeff${pem.replaceAll('\n', '\r\n')}`],
@@ -127,7 +139,7 @@ describe('a key', () => {
     const key = SigningKey.from(seed);
     const shown = [inspect(key, { depth: 9, showHidden: true }), JSON.stringify(key), String(key)].join();
     expect(shown).not.toContain(seed.slice(0, 16));
-    expect(shown).not.toContain(`${bytes(seed)[0]}, ${bytes(seed)[1]}`);
+    expect(shown).not.toContain(`${Uint8Array.fromHex(seed)[0]}, ${Uint8Array.fromHex(seed)[1]}`);
     expect(() => SigningKey.from(`${seed}00`)).toThrow(
       expect.not.objectContaining({ message: expect.stringContaining(seed) }),
     );
@@ -135,11 +147,11 @@ describe('a key', () => {
 
   test.each([
     ['too few bytes', new Uint8Array(31), 'must have 32 bytes, got 31'],
-    ['a point that is not on the curve', bytes(`02${'00'.repeat(31)}`), 'is not a point on the curve'],
+    ['a point that is not on the curve', Uint8Array.fromHex(`02${'00'.repeat(31)}`), 'is not a point on the curve'],
     ['a non-canonical encoding', little(2n ** 255n - 18n), 'is not a point on the curve'],
     ['the neutral point', little(1n), 'is a point of small order'],
-    ['a point of small order', bytes(PUBLISHED[0]![0]), 'is a point of small order'],
-    ['a point of mixed order', bytes(PUBLISHED[4]![0]), 'is a point outside the prime-order subgroup'],
+    ['a point of small order', Uint8Array.fromHex(PUBLISHED[0]![0]), 'is a point of small order'],
+    ['a point of mixed order', Uint8Array.fromHex(PUBLISHED[4]![0]), 'is a point outside the prime-order subgroup'],
     ['some text', 'hello', 'must be 64 hexadecimal digits or an Ed25519'],
     [
       'a private key',

@@ -17,7 +17,6 @@ const CHANGE = reconfigurationRequest(0, {
   change: { replaceReplica: null, addClients: [], removeClients: ['c1'] },
   signatures: [],
 });
-const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 
 test.each([4, 5, 6])('an upgrade to version %i needs the signature of each replica for that version', (version) => {
   const { cluster } = new Replica();
@@ -28,7 +27,7 @@ test.each([4, 5, 6])('an upgrade to version %i needs the signature of each repli
       signature: each,
     })),
   );
-  expect(hex(consentText(cluster, version, 0))).toBe(
+  expect(consentText(cluster, version, 0).toHex()).toBe(
     `09647379732d70626674010ee96321940352db28776141ce587c9269be833d7c8e01f189419b5cbde33256ed026e310${version}`,
   );
 });
@@ -64,7 +63,7 @@ test.each([
   const { cluster } = new Replica();
   const message = { type: 'requests', requests: [upgradeRequest(version, 0, consents(4))] } as const;
   const bytes = encodeMessage(cluster, message);
-  expect(hex(bytes.subarray(0, 16))).toBe(start);
+  expect(bytes.subarray(0, 16).toHex()).toBe(start);
   expect(decodeMessage(cluster, bytes)).toEqual(message);
 });
 

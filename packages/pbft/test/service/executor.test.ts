@@ -36,7 +36,6 @@ const COMMAND_HEADER = [1, 1, 0, 0, 0, 0];
 const command = (name: string, ...args: unknown[]) => Uint8Array.of(...COMMAND_HEADER, ...encodeCall(name, args));
 const nested = (depth: number, wrap = (inner: unknown): unknown => [inner]): unknown =>
   depth === 0 ? null : wrap(nested(depth - 1, wrap));
-const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
 const REFUSAL = '026772656675736564';
 
 function member(accept: Accept = () => true, slicer?: CallSlicer) {
@@ -53,10 +52,10 @@ async function bytesOf(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
 
 test('operations, results and snapshots keep their released bytes', async () => {
   const { run, machine } = member();
-  expect(hex(encodeOperation('commands', 'keep', [5], [], 0xa1b2c3d4))).toBe('0101a1b2c3d40282646b65657005');
-  expect(hex(encodeOperation('queries', 'all', []))).toBe('010200000000028163616c6c');
-  expect(hex(run(command('keep', 5)))).toBe('0001');
-  expect(hex(await bytesOf(machine.snapshot()))).toBe('8105');
+  expect(encodeOperation('commands', 'keep', [5], [], 0xa1b2c3d4).toHex()).toBe('0101a1b2c3d40282646b65657005');
+  expect(encodeOperation('queries', 'all', []).toHex()).toBe('010200000000028163616c6c');
+  expect(run(command('keep', 5)).toHex()).toBe('0001');
+  expect((await bytesOf(machine.snapshot())).toHex()).toBe('8105');
   expect(decodeCallResult('context', run(command('context')))).toEqual(['alice', 7, 0.9461164906740549]);
   expect(() => decodeCallResult('now', run(command('now')))).toThrow(
     'this.now is not available, because PBFT has no agreed clock. Pass the time as an argument.',
@@ -76,7 +75,7 @@ test('malformed bytes get the fixed refusal, and change nothing', () => {
     Uint8Array.of(...COMMAND_HEADER, ...encodeCall('keep', [], 2)),
     Uint8Array.of(...COMMAND_HEADER, 2, 0x9a, 0xff, 0xff, 0xff, 0xff),
   ];
-  for (const bytes of malformed) expect(hex(run(bytes)), hex(bytes)).toBe(REFUSAL);
+  for (const bytes of malformed) expect(run(bytes).toHex(), bytes.toHex()).toBe(REFUSAL);
   expect(state()).toEqual([]);
 });
 
@@ -92,10 +91,10 @@ test('arguments that are not trees of at most 32 levels are refused', () => {
     (inner) => new Map([[1, inner]]),
   ];
   for (const args of [[cycle], [NO_TAGS, NO_TAGS], ...wraps.map((wrap) => [nested(33, wrap)])]) {
-    expect(hex(run(command('keep', ...args)))).toBe(REFUSAL);
+    expect(run(command('keep', ...args)).toHex()).toBe(REFUSAL);
     expect(() => encodeOperation('commands', 'keep', args)).toThrow('at most 32 levels');
   }
-  for (const wrap of wraps) expect(hex(run(command('keep', nested(32, wrap), 1, 1, null)))).not.toBe(REFUSAL);
+  for (const wrap of wraps) expect(run(command('keep', nested(32, wrap), 1, 1, null)).toHex()).not.toBe(REFUSAL);
 });
 
 test('a call runs only if accept returns true, and is otherwise like an unknown one', () => {
@@ -103,10 +102,10 @@ test('a call runs only if accept returns true, and is otherwise like an unknown 
   const { run, state } = member(
     (caller, name, [value]) => (name === 'keep' && value === 1 && verdicts[caller]!()) as boolean,
   );
-  for (const client of ['bob', 'carol', 'throws']) expect(hex(run(command('keep', 1), client))).toBe(REFUSAL);
-  expect(hex(run(command('keep', 2)))).toBe(REFUSAL);
-  expect(hex(run(encodeOperation('queries', 'all', [])))).toBe(REFUSAL);
-  expect(hex(member().run(command('constructor')))).toBe(REFUSAL);
+  for (const client of ['bob', 'carol', 'throws']) expect(run(command('keep', 1), client).toHex()).toBe(REFUSAL);
+  expect(run(command('keep', 2)).toHex()).toBe(REFUSAL);
+  expect(run(encodeOperation('queries', 'all', [])).toHex()).toBe(REFUSAL);
+  expect(member().run(command('constructor')).toHex()).toBe(REFUSAL);
   run(command('keep', 1));
   expect(state()).toEqual([1]);
 });
@@ -142,7 +141,7 @@ test('entries and restores wait for the checkpoints in progress', async () => {
   const { machine, state } = member();
   const checkpoints = [bytesOf(machine.snapshot()), bytesOf(machine.snapshot())];
   await machine.apply([entry(command('keep', 1))]);
-  expect((await Promise.all(checkpoints)).map(hex)).toEqual(['80', '80']);
+  expect((await Promise.all(checkpoints)).map((bytes) => bytes.toHex())).toEqual(['80', '80']);
   expect(state()).toEqual([1]);
   async function* other() {
     yield Uint8Array.of(0x81, 2);

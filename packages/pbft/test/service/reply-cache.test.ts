@@ -17,7 +17,7 @@ const VALUE = Uint8Array.of(0, 7);
 const failure = (message: string) => encodeThrown({ name: 'Error', message, code: null });
 const tableAt = (version: number) => new ClientTable(serviceRulesOf(version));
 const restored = (table: ClientTable) => ClientTable.decode(table.encode(), serviceRulesOf(3));
-const hex = (table: ClientTable) => Buffer.from(table.encode()).toString('hex');
+const hex = (table: ClientTable) => table.encode().toHex();
 
 /** Applies a batch. It throws unless there is exactly one result for each entry that must be executed. */
 function apply(table: ClientTable, entries: PbftEntry[], results: Uint8Array[] = []) {

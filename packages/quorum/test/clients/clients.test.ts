@@ -298,14 +298,13 @@ const LISTINGS = [
   { type: 'list', prefix: '', after: null, limit: 100 },
   { type: 'list', prefix: 'a', after: 'ab', limit: 1_000 },
 ];
-const hex = (encoded) => Buffer.from(encoded).toString('hex');
 
 test('the member list matches its frozen bytes', () => {
   const nodes = [
     { id: 'n1', url: 'https://n1' },
     { id: 'n2', url: null },
   ];
-  expect([MEMBERS_REQUEST, encodeNodes(nodes)].map(hex)).toEqual(frozen.clients.nodes);
+  expect([MEMBERS_REQUEST, encodeNodes(nodes)].map((bytes) => bytes.toHex())).toEqual(frozen.clients.nodes);
 });
 
 const REASONS = [
@@ -325,19 +324,21 @@ const ANSWERS = [
   ...REASONS.map((reason) => ({ outcome: 'unknown', reason })),
 ];
 test('client format version 2 matches its frozen bytes', () => {
-  expect([REQUESTS[0], ...LISTINGS].map(encodeRequest).map(hex)).toEqual([
+  expect([REQUESTS[0], ...LISTINGS].map(encodeRequest).map((bytes) => bytes.toHex())).toEqual([
     '020100017802',
     '0204000064',
     '0204016101026162e807',
   ]);
   const answers = ANSWERS.map(encodeAnswer);
-  expect(answers.map(hex)).toEqual([
+  expect(answers.map((bytes) => bytes.toHex())).toEqual([
     '02020200',
     '0202060201610162010162',
     ...REASONS.map((_, i) => `020205010${i + 1}`),
   ]);
   expect(answers.map(decodeAnswer)).toEqual(ANSWERS);
-  expect(REQUESTS.map(encodeRequest).map(hex)).toEqual(frozen.clients.requests.map((v1) => `02${v1.slice(2)}`));
+  expect(REQUESTS.map(encodeRequest).map((bytes) => bytes.toHex())).toEqual(
+    frozen.clients.requests.map((v1) => `02${v1.slice(2)}`),
+  );
 });
 
 test('requests and answers of version 1 are refused', () => {

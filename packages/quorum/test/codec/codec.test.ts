@@ -1,4 +1,4 @@
-import { describeFormat, fromHex, rejectionOf, toHex } from '@dsys/scenario-kit/formats';
+import { describeFormat, rejectionOf } from '@dsys/scenario-kit/formats';
 import { describe, expect, test } from 'vitest';
 import { decodeContext, encodeContext } from '../../src/codec/context.ts';
 import { decodeRecord, encodeRecords } from '../../src/codec/records.ts';
@@ -54,18 +54,18 @@ test.each([
   ['entries', 'siblings'],
   ['counter', 'siblings'],
 ])('version 1 encodes the refusal %s as %s', (reason, older) => {
-  expect(toHex(encodeMessage({ ...MESSAGES['refused, full'], reason }))).toBe(frozen.messages[`refused, ${older}`]);
+  expect(encodeMessage({ ...MESSAGES['refused, full'], reason }).toHex()).toBe(frozen.messages[`refused, ${older}`]);
 });
 
 test('a message of version 1 can announce that its sender reads version 2', () => {
   const message = { ...MESSAGES.read, reads: 2 };
-  const bytes = fromHex(frozen.messages.read).with(1, 2);
+  const bytes = Uint8Array.fromHex(frozen.messages.read).with(1, 2);
   expect([encodeMessage(message), decodeMessage(bytes)]).toEqual([bytes, message]);
 });
 
 test('a context encodes to its frozen bytes and decodes from them', () => {
-  expect(toHex(encodeContext('cart/42', seen))).toBe(frozen.context);
-  expect(decodeContext('cart/42', fromHex(frozen.context))).toEqual(seen);
+  expect(encodeContext('cart/42', seen).toHex()).toBe(frozen.context);
+  expect(decodeContext('cart/42', Uint8Array.fromHex(frozen.context))).toEqual(seen);
 });
 
 describe('a foreign frame is rejected with an error that names the mismatch', () => {

@@ -11,7 +11,7 @@ import {
   type RaftMessage,
   type RaftRecord,
 } from '@dsys/raft';
-import { describeFormat, toHex } from '@dsys/scenario-kit/formats';
+import { describeFormat } from '@dsys/scenario-kit/formats';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { configurations, logs, messages, records } from '../arbitraries.ts';
@@ -136,9 +136,9 @@ describe('memory', () => {
           entries,
         } as (typeof MESSAGES)[string];
         const bytes = encodeMessage(GROUP, message);
-        const before = toHex(bytes);
+        const before = bytes.toHex();
         encodeMessage(GROUP, MESSAGES['appendEntries']!);
-        expect(toHex(bytes)).toBe(before);
+        expect(bytes.toHex()).toBe(before);
       }),
       { numRuns: 50 },
     );

@@ -58,7 +58,7 @@ export function fuzz(count: number, seed: number): Fuzzed {
       taken++;
     } catch (error) {
       if (isDecodeError(error)) continue;
-      const shown = Buffer.from(bytes).toString('hex');
+      const shown = bytes.toHex();
       throw new Error(`a ${name}, seed ${seed}, number ${i}: ${shown}`, { cause: error });
     }
   }

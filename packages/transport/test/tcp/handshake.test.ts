@@ -107,7 +107,7 @@ describe('handshake messages', () => {
   });
 
   test('the version 1 encoding is stable', () => {
-    expect(Buffer.from(encodeHandshake({ kind: 'hello', hello })).toString('hex')).toBe(
+    expect(encodeHandshake({ kind: 'hello', hello }).toHex()).toBe(
       '647379737463700a01012e00' +
         '0103' + // protocol
         '057465737473' + // clusterId

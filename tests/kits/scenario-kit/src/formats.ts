@@ -20,9 +20,6 @@ export interface Format<T> {
   readonly fuzzBelowBytes?: number;
 }
 
-export const toHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
-export const fromHex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));
-
 /** Declares the tests of a format: its frozen bytes, and the properties of `@dsys/codec/testing`. */
 export function describeFormat<T>(what: string, format: Format<T>): void {
   const {
@@ -38,9 +35,10 @@ export function describeFormat<T>(what: string, format: Format<T>): void {
 
   describe(what, () => {
     test('every sample encodes to its frozen bytes and decodes from them', () => {
-      const encoded = Object.entries(samples).map(([name, sample]) => [name, toHex(encode(sample))]);
+      const encoded = Object.entries(samples).map(([name, sample]) => [name, encode(sample).toHex()]);
       expect(Object.fromEntries(encoded)).toEqual(frozen);
-      for (const [name, text] of Object.entries(frozen)) expect(decode(fromHex(text)), name).toEqual(samples[name]);
+      for (const [name, text] of Object.entries(frozen))
+        expect(decode(Uint8Array.fromHex(text)), name).toEqual(samples[name]);
     });
 
     test('the samples cover every type', () => {
@@ -49,7 +47,7 @@ export function describeFormat<T>(what: string, format: Format<T>): void {
     });
 
     test('a newer format version is rejected', () => {
-      const bytes = fromHex(Object.values(frozen)[0]!).with(0, 255);
+      const bytes = Uint8Array.fromHex(Object.values(frozen)[0]!).with(0, 255);
       expect(rejectionOf(() => decode(bytes))).toBe('decode-unknown-version version');
     });
 

@@ -189,6 +189,6 @@ test('the frames of version 1 keep their bytes', async () => {
   const { n3, pass, network } = cluster();
   n3.appliedIndex = 7;
   await pass(1);
-  const first = network.sent.slice(0, 4).map(({ frame }) => Buffer.from(frame).toString('hex'));
+  const first = network.sent.slice(0, 4).map(({ frame }) => frame.toHex());
   expect(first).toEqual(['0101010003026e31026e32026e34', '010201', '0103', '0104']);
 });
