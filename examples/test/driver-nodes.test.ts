@@ -1,5 +1,5 @@
 /** Tests complete ping counter nodes on `@dsys/core/driver` with the real clock. */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StateMachine } from '@dsys/core';
@@ -58,14 +58,13 @@ describe('three ping counter nodes', () => {
   });
 
   test('count with file storage', { tags: 'extended' }, async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'driver-'));
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'driver-'));
     const counted: number[] = [];
     for (let boot = 1; boot <= 2; boot++) {
-      const { drivers, ping } = await startAll((id) => openLog(join(folder, id), { segmentBytes: 64 * 1024 }));
+      const { drivers, ping } = await startAll((id) => openLog(join(folder.path, id), { segmentBytes: 64 * 1024 }));
       counted.push(...(await Promise.all(Array.from({ length: 20 }, ping))));
       await Promise.all(drivers.map((driver) => driver.close()));
     }
     expect(new Set(counted).size).toBe(40);
-    await rm(folder, { recursive: true });
   });
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -16,9 +16,16 @@ test('feature-flags: three processes agree on a flag and stay available when one
 });
 
 test('feature-flags: DELETE and POST are rejected instead of being treated as reads', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'feature-flags-methods-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'feature-flags-methods-'));
   const [port] = await freePorts(1);
-  const child = start('advanced/feature-flags/node.ts', 'bootstrap', 'n1', folder, `${port! + 1000}`, `n1=${port}`);
+  const child = start(
+    'advanced/feature-flags/node.ts',
+    'bootstrap',
+    'n1',
+    folder.path,
+    `${port! + 1000}`,
+    `n1=${port}`,
+  );
   const ending = ended(child);
   try {
     await Promise.race([once(child.stdout, 'data'), ending]);
@@ -31,6 +38,5 @@ test('feature-flags: DELETE and POST are rejected instead of being treated as re
   } finally {
     child.kill('SIGKILL');
     await ending;
-    rmSync(folder, { recursive: true });
   }
 });

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -48,7 +48,7 @@ test('http-kv: malformed commands change nothing and do not stop the nodes', () 
 });
 
 test('http-kv: concurrent HTTP requests and the client use the same non-ASCII key, also after a crash', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'http-kv-keys-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'http-kv-keys-'));
   const [port] = await freePorts(1);
   const url = `http://127.0.0.1:${port! + 1000}`;
   const client = new Client({ n1: url });
@@ -56,7 +56,7 @@ test('http-kv: concurrent HTTP requests and the client use the same non-ASCII ke
     ['bootstrap', 33],
     ['restart', 66],
   ] as const) {
-    const child = start('advanced/http-kv/node.ts', how, 'n1', folder, `n1=127.0.0.1:${port}`);
+    const child = start('advanced/http-kv/node.ts', how, 'n1', folder.path, `n1=127.0.0.1:${port}`);
     const ending = ended(child);
     try {
       await Promise.race([once(child.stdout, 'data'), ending]);
@@ -70,13 +70,12 @@ test('http-kv: concurrent HTTP requests and the client use the same non-ASCII ke
       await ending;
     }
   }
-  rmSync(folder, { recursive: true });
 });
 
 test('http-kv: shutdown completes while an idle client is connected', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'http-kv-silent-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'http-kv-silent-'));
   const [port] = await freePorts(1);
-  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder.path, 'n1'), `n1=127.0.0.1:${port}`);
   const ending = ended(child);
   await once(child.stdout, 'data');
   const silent = connect(port! + 1000, '127.0.0.1');
@@ -85,13 +84,12 @@ test('http-kv: shutdown completes while an idle client is connected', async () =
   child.kill('SIGTERM');
   expect(await ending).toMatchObject({ code: 0, errors: '' });
   await hungUp;
-  rmSync(folder, { recursive: true });
 });
 
 test('http-kv: requests from web pages are refused', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'http-kv-pages-'));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'http-kv-pages-'));
   const [port] = await freePorts(1);
-  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', folder, `n1=127.0.0.1:${port}`);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', folder.path, `n1=127.0.0.1:${port}`);
   const ending = ended(child);
   async function statusOf(headers: Record<string, string>): Promise<number> {
     const sent = request(`http://127.0.0.1:${port! + 1000}/keys/x`, { method: 'POST', headers }).end('{"value":1}');
@@ -107,17 +105,16 @@ test('http-kv: requests from web pages are refused', async () => {
   } finally {
     child.kill('SIGKILL');
     await ending;
-    rmSync(folder, { recursive: true });
   }
 });
 
 testWith([OPENSSL], 'http-kv: with TLS, the client API serves only callers with a certificate', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'http-kv-tls-'));
-  certify(folder, ['n1', 'client']);
-  const [cert, key, ca] = ['client.crt', 'client.key', 'ca.crt'].map((name) => readFileSync(join(folder, name)));
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'http-kv-tls-'));
+  certify(folder.path, ['n1', 'client']);
+  const [cert, key, ca] = ['client.crt', 'client.key', 'ca.crt'].map((name) => readFileSync(join(folder.path, name)));
   const [port] = await freePorts(1);
-  vi.stubEnv('TLS', folder);
-  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder, 'n1'), `n1=127.0.0.1:${port}`);
+  vi.stubEnv('TLS', folder.path);
+  const child = start('advanced/http-kv/node.ts', 'bootstrap', 'n1', join(folder.path, 'n1'), `n1=127.0.0.1:${port}`);
   vi.unstubAllEnvs();
   const ending = ended(child);
 
@@ -128,7 +125,6 @@ testWith([OPENSSL], 'http-kv: with TLS, the client API serves only callers with 
   } finally {
     child.kill('SIGKILL');
     await ending;
-    rmSync(folder, { recursive: true });
   }
 });
 

@@ -1,6 +1,6 @@
 /** Runs the commands of the guides on operating a service, and transcripts that operate `http-kv`, and checks their output. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ const GUIDE = new URL('../../apps/docs/guide/', import.meta.url);
 const one = callsOf(new URL('transcripts/http-kv-growth.txt', import.meta.url));
 const tlsFrom = one.findIndex(({ line }) => line.startsWith('kill '));
 
-const programs = mkdtempSync(join(tmpdir(), 'raft-programs-'));
+const { path: programs, remove } = mkdtempDisposableSync(join(tmpdir(), 'raft-programs-'));
 /** These provide `dsys` and `node advanced/http-kv/node.ts` as bundles of the sources, because they are started often. */
 const setup = `
 dsys() { '${process.execPath}' '${programs}/dist/cli.js' "$@"; }
@@ -39,7 +39,7 @@ beforeAll(async () => {
     },
   });
 });
-afterAll(() => rmSync(programs, { recursive: true, force: true }));
+afterAll(remove);
 
 /** Each task starts from the three members of the deployment guide. It has the commands from a heading to another, or to the end. */
 const TASKS: [guide: string, from: string, until?: string][] = [
@@ -142,7 +142,7 @@ describeWith([OPENSSL], 'old copies of directories, under a supervisor', () => {
 });
 
 describeWith([CURL, OPENSSL], 'from one process to three machines', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-three-'));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'raft-three-'));
   let shell: Shell;
   beforeAll(async () => {
     makeCertificates(join(folder, 'certs'));
@@ -150,7 +150,7 @@ describeWith([CURL, OPENSSL], 'from one process to three machines', () => {
   });
   afterAll(() => {
     shell.close();
-    rmSync(folder, { recursive: true, force: true });
+    remove();
   });
 
   test.each(one)('$line', async (call) => {
@@ -160,7 +160,7 @@ describeWith([CURL, OPENSSL], 'from one process to three machines', () => {
 });
 
 describeWith([CURL], 'operating Raft', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-operating-'));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'raft-operating-'));
   let shell: Shell;
   beforeAll(async () => {
     shell = await Shell.open(folder, httpKvSetup);
@@ -170,7 +170,7 @@ describeWith([CURL], 'operating Raft', () => {
   }, 120_000);
   afterAll(() => {
     shell.close();
-    rmSync(folder, { recursive: true, force: true });
+    remove();
   });
 
   test.each(callsOf(new URL('transcripts/http-kv-operations.txt', import.meta.url)))('$line', async (call) => {

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { Bundles, HERE, newFolder, OTHER_NODES } from '@dsys/machine-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { request } from 'undici';
-import { onTestFinished } from 'vitest';
+import { onTestFinished, vi } from 'vitest';
 
 export const IDS = ['n1', 'n2', 'n3'];
 export const NODES = [HERE, ...OTHER_NODES];
@@ -76,10 +76,8 @@ export function launch(dir: string, port: number, { name = 'orders', node = NODE
     [...output.matchAll(new RegExp(`${id} serves .*process (\\d+)`, 'g'))].map(([, pid]) => Number(pid));
 
   async function until(condition: () => boolean) {
-    while (!condition()) {
-      if (hasEnded) throw new Error(`The example has ended:\n${output}`);
-      await sleep(20);
-    }
+    await vi.waitUntil(() => condition() || hasEnded, { timeout: 500_000, interval: 20 });
+    if (!condition()) throw new Error(`The example has ended:\n${output}`);
   }
 
   async function send(id: string, path: string, body?: unknown) {

@@ -2,15 +2,15 @@
 
 import { type ChildProcessWithoutNullStreams, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 
 const cli = fileURLToPath(new URL('../dist/cli.js', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'dsys-built-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-built-'));
+afterAll(remove);
 beforeEach(({ skip }) => skip(process.platform === 'win32', 'needs bash and POSIX signals'));
 
 /**

@@ -3,7 +3,7 @@
  * by a shell, line by line, and compared with what the page says it prints.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,9 +11,9 @@ import { afterAll, expect, test } from 'vitest';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const cli = here('../dist/cli.js');
-const folder = mkdtempSync(join(tmpdir(), 'dsys-pages-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-pages-'));
 cpSync(here('fixtures'), folder, { recursive: true });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(remove);
 
 interface Call {
   readonly at: string;

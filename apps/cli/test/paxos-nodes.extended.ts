@@ -1,5 +1,5 @@
 /** `dsys paxos` on nodes that keep a log, and on those that keep registers. */
-import { createReadStream, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -14,11 +14,11 @@ import { afterAll, expect, test } from 'vitest';
 import { dsys } from './dsys.ts';
 import { until, words } from './raft-nodes.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-paxos-nodes-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-paxos-nodes-'));
 const closing: (() => Promise<void>)[] = [];
 afterAll(async () => {
   for (const close of closing) await close();
-  rmSync(folder, { recursive: true, force: true });
+  remove();
 });
 
 const IDS = ['n1', 'n2', 'n3'];

@@ -1,5 +1,5 @@
 /** `dsys paxos` on nodes that run, and on the disks of those that don't. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { dsys } from './dsys.ts';
 import { Nodes, until } from './raft-nodes.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-paxos-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-paxos-'));
 const network = memoryNetwork();
 const running = new Map<string, { readonly node: PaxosNode; readonly server: Server; readonly url: string }>();
 const diskOf = (id: string) => join(folder, id);
@@ -43,7 +43,7 @@ async function stop(id: string): Promise<void> {
 
 afterAll(async () => {
   for (const id of [...running.keys()]) await stop(id);
-  rmSync(folder, { recursive: true, force: true });
+  remove();
 });
 
 const paxos = (call: string) => {

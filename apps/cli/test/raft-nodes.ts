@@ -2,6 +2,7 @@
  * An in-process cluster in which each node has a file-backed log and an admin API. The first node bootstraps alone
  * and leads until leadership is transferred, because the election timeouts are too long to expire.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -12,6 +13,7 @@ import { RaftNode } from '@dsys/raft/driver';
 import { operatorListener } from '@dsys/raft/operator';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
+import { vi } from 'vitest';
 
 /** Lists the words that were proposed. */
 export function words(list: string[]): StateMachine {
@@ -97,9 +99,5 @@ export class Nodes {
 }
 
 /** Polls a condition for up to a few seconds. */
-export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (let tries = 0; !(await holds()); tries++) {
-    if (tries > 2000) throw new Error(`it does not come: ${holds}`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+export const until = (holds: () => boolean | Promise<boolean>) =>
+  vi.waitUntil(holds, { timeout: 50_000, interval: 10 });

@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { linesOf, secretsIn } from '../src/shared/secret-file.ts';
 
 function fileWith(contents: string | Uint8Array): string {
-  const dir = mkdtempSync(join(tmpdir(), 'dsys-secret-'));
-  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const { path: dir, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-secret-'));
+  onTestFinished(remove);
   writeFileSync(join(dir, 'secret'), contents);
   return join(dir, 'secret');
 }

@@ -1,12 +1,12 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openLog } from '@dsys/wal/file';
 import { afterAll, describe, expect, test } from 'vitest';
 import { dsys, file } from './dsys.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-wal-'));
+afterAll(remove);
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const segment = (folder: string, number = 1): string => join(folder, `${String(number).padStart(16, '0')}.wal`);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ANY_OPENSSL, describeWith, POSIX } from '@dsys/machine-kit';
@@ -10,7 +10,7 @@ const page = readFileSync(new URL('../guide/security.md', import.meta.url), 'utf
 const commands = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text]) => text!);
 
 describeWith([ANY_OPENSSL, POSIX], 'the commands of the page on certificates', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'certificates-'));
   const open: TcpTransport[] = [];
   let printed = '';
   beforeAll(() => {
@@ -22,7 +22,7 @@ describeWith([ANY_OPENSSL, POSIX], 'the commands of the page on certificates', (
   });
   afterAll(async () => {
     await Promise.all(open.map((node) => node.close()));
-    rmSync(folder, { recursive: true, force: true });
+    remove();
   });
 
   const read = (name: string): string => readFileSync(join(folder, name), 'utf8');

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -72,8 +72,8 @@ test('a run with large messages and much output still fits into a message of the
 });
 
 describe('the command', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'dsys-lab-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-lab-'));
+  afterAll(remove);
 
   /** Runs the command as npm does for a user who is in `folder`. */
   function lab(code, ...args) {

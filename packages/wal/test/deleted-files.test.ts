@@ -1,15 +1,15 @@
 /** Deleting a file of a log must never shorten the log silently. */
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { segmentName } from '../src/file/folder.ts';
 import { openLog, readLog } from '../src/file/index.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-deleted-'));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-deleted-'));
 const original = join(root, 'original');
 const RECORDS = 8;
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+afterAll(remove);
 
 beforeAll(async () => {
   const log = await openLog(original, { segmentBytes: 16 * 1024 });

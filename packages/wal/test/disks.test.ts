@@ -5,6 +5,7 @@ import {
   closeSync,
   lstatSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   openSync,
   readdirSync,
@@ -23,12 +24,12 @@ import { nodeFiles } from '../src/file/node-files.ts';
 import { writeRestoredLog } from '../src/file/restore.ts';
 import { acquireLock as acquireReleased } from './released-lock.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-disks-'));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-disks-'));
 const disks: LoopDisk[] = [];
 afterEach(() => {
   for (const disk of disks.splice(0)) disk.remove();
 });
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+afterAll(remove);
 
 const SMALL = { segmentBytes: 1 << 20 };
 

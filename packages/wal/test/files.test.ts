@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -8,8 +16,8 @@ import { type InspectEvent, inspectLog, openLog } from '../src/file/index.ts';
 import { openLogOn } from '../src/file/open.ts';
 import { CrashFiles, systemError, TestMachine } from './crash-files.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-wal-'));
+afterAll(remove);
 
 const SMALL = { segmentBytes: 16384 };
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

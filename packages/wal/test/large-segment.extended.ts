@@ -1,12 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openLog } from '../src/file/index.ts';
 
 test('a segment whose scan pauses for the event loop opens with all its records', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'wal-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'wal-'));
+  onTestFinished(remove);
   const written = await openLog(folder);
   for (let i = 0; i < 10; i++) await written.append([new Uint8Array(1 << 20).fill(i)]);
   await written.close();

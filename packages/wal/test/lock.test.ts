@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LINUX, testWith } from '@dsys/machine-kit';
@@ -10,8 +10,8 @@ import { openLog } from '../src/file/open.ts';
 import { listenAsOwner, probeOwner, socketName } from '../src/file/owner-liveness.ts';
 import { CrashFiles } from './crash-files.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-lock-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-lock-'));
+afterAll(remove);
 
 const own: Holder = { token: '0'.repeat(16), pid: 10, bootId: 'boot', started: '500', namespace: 'pid:[1]' };
 const ticks = new Map([

@@ -1,5 +1,5 @@
 /** The shortcuts for segments that are mostly zeros. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -10,8 +10,8 @@ import { RECORDS_OFFSET } from '../src/format/segment.ts';
 const MIB = 1 << 20;
 
 async function folderWith(segmentBytes: number, ...records: Uint8Array[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'wal-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'wal-'));
+  onTestFinished(remove);
   const log = await openLog(folder, { segmentBytes });
   for (const record of records) await log.append([record]);
   await log.close();

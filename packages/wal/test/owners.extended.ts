@@ -1,5 +1,5 @@
 /** Log ownership with containers, worker threads, suspended processes and the previous release. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
@@ -12,8 +12,8 @@ import { probeOwner } from '../src/file/owner-liveness.ts';
 import { type Child, startChild } from './kill.ts';
 import { acquireLock as acquireReleased } from './released-lock.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-owners-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-owners-'));
+afterAll(remove);
 
 const LOCKED = { code: 'log-in-use' };
 const CONTAINER = ['unshare', '--pid', '--fork', '--mount-proc', '--kill-child'];

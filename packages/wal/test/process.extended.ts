@@ -1,19 +1,19 @@
 /** Real processes on a real disk: killed, starved of space, failed and hung. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FaultyDisk, GCC, testWith } from '@dsys/machine-kit';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { openLog } from '../src/file/index.ts';
 import { killAgainAndAgain, startChild } from './kill.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-wal-'));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-wal-'));
 const demanded = process.env['DSYS_DEMAND'] === '1';
 let mounted: string | null = null;
 afterAll(() => {
   if (mounted !== null) spawnSync('umount', [mounted]);
-  rmSync(root, { recursive: true, force: true });
+  remove();
 });
 
 test('a process killed at 10 random points under load loses no acknowledged record', async () => {
@@ -73,7 +73,7 @@ testWith(
     await child.hears('durable 1');
     disk.set('hang');
     child.say('start');
-    while (disk.struck === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await vi.waitUntil(() => disk.struck > 0, { timeout: 500_000, interval: 5 });
     child.say('status');
     const status = JSON.parse((await child.hears('status')).slice(7)) as {
       flushingMs: number;

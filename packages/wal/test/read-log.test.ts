@@ -1,13 +1,13 @@
 /** `readLog` must report what `openLog` would find, without modifying the directory. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { openLog, readLog } from '../src/file/index.ts';
 import type { StoredRecord } from '../src/index.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-read-log-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-read-log-'));
+afterAll(remove);
 
 const SMALL = { segmentBytes: 16 * 1024, idleMs: 60_000 };
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

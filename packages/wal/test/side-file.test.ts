@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,8 +7,8 @@ import { sideFileAt } from '../src/file/side-file.ts';
 import { MemoryDisk, openMemory } from '../src/index.ts';
 
 function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'side-file-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'side-file-'));
+  onTestFinished(remove);
   return folder;
 }
 

@@ -1,5 +1,5 @@
 /** Deletes each file and folder of a data directory. The node must then keep all its data, or refuse to start. */
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@dsys/machine-kit/ports';
@@ -11,8 +11,8 @@ import { openLog } from '@dsys/wal/file';
 import { afterAll, expect, test } from 'vitest';
 import { CASES } from './node-classes.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'dsys-deleted-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-deleted-'));
+afterAll(remove);
 
 /** Small segments keep the copies cheap, and make a few writes span several files. */
 async function newDirectory(): Promise<string> {

@@ -1,6 +1,6 @@
 /** An address with a password, passed where a service expects something else, does not appear in the error. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -12,8 +12,8 @@ import { connect, replicate } from '@dsys/raft/service';
 import { openTcp } from '@dsys/transport/tcp';
 import { afterAll, expect, test } from 'vitest';
 
-const dir = mkdtempSync(join(tmpdir(), 'dsys-passwords-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const { path: dir, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-passwords-'));
+afterAll(remove);
 
 // An error quotes 40 characters of a value, which here end before the `@`.
 const WRONG = `tcp://u:${'hunter2'.repeat(6)}@127.0.0.1:1`;

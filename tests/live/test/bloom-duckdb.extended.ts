@@ -1,5 +1,5 @@
 /** DuckDB itself: we read the filters of a file that it wrote, and it reads a file into which we wrote ours. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { BloomFilter } from '@dsys/bloom';
@@ -35,7 +35,7 @@ function printedRecipe(): (file: Uint8Array, column: string, value: ParquetValue
 }
 
 describe('DuckDB', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'dsys-duckdb-'));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-duckdb-'));
   const path = join(folder, 'table.parquet');
   let connection: DuckDBConnection;
   const numbersOf = async (sql: string): Promise<number[]> =>
@@ -51,7 +51,7 @@ describe('DuckDB', () => {
   });
   afterAll(() => {
     connection.closeSync();
-    rmSync(folder, { recursive: true, force: true });
+    remove();
   });
 
   test.each(Object.entries(COLUMNS))(

@@ -2,7 +2,15 @@
  * Runs the documented install command in empty projects and workspaces, with each package manager. The clone's build
  * tools are already installed here. `.ci/newcomer` runs the command in a clone without them.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
@@ -13,8 +21,8 @@ import { miniatureClone } from './miniature-clone.ts';
 import { installTool, RUNTIMES, succeed } from './tools.ts';
 
 const ADD = join(ROOT, 'scripts/add.mjs');
-const folder = mkdtempSync(join(tmpdir(), 'dsys-add-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-add-test-'));
+afterAll(remove);
 
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 

@@ -1,5 +1,5 @@
 /** Loads two copies of every package, as Next.js does, and tests `instanceof` for every pair of exported error classes. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,8 +11,8 @@ import { codeExports, published, readMembers } from '../../../scripts/check/work
 type ErrorClass = new () => Error;
 type Exports = Record<string, Record<string, unknown>>;
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-errors-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-errors-'));
+afterAll(remove);
 
 /** Bundles all entry points into one file. The bundle is minified, so that a class cannot be recognized by its name. */
 async function bundle(): Promise<string> {

@@ -1,5 +1,5 @@
 /** Installs the repository into an empty project with npm, from its Git URL. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
@@ -8,7 +8,7 @@ import { type Ended, program, ROOT } from '../../../scripts/check/program.ts';
 import { codeExports, listFiles, published, readMembers } from '../../../scripts/check/workspace.ts';
 import { importAll } from './programs.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-git-url-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-git-url-'));
 const repository = join(folder, 'repository');
 const project = join(folder, 'project');
 
@@ -37,7 +37,7 @@ beforeAll(async () => {
   await must('bash', '-ec', line.replace('/path/to/dsys', repository));
 }, 600_000);
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(remove);
 
 test('every entry point of every package can be imported', async () => {
   writeFileSync(join(project, 'import.mjs'), importAll(specifiers));

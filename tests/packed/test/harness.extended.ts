@@ -1,5 +1,5 @@
 /** Verifies the tarball checks with deliberately broken packages. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
@@ -9,7 +9,7 @@ import { type Ended, program } from '../../../scripts/check/program.ts';
 import { install, type Project } from './consumer.ts';
 import { BROWSER, bundleEntry, importAll, requireAll } from './programs.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-harness-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-harness-'));
 let project: Project;
 
 /** Name → the code of its only module. */
@@ -37,7 +37,7 @@ beforeAll(async () => {
   project = (await install(join(folder, 'projects'), { all: { ours: [...tarballs.keys()] } }, tarballs)).all;
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(remove);
 
 function run(file: string, code: string): Promise<Ended> {
   writeFileSync(join(project.folder, file), code);

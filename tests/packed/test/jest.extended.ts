@@ -2,7 +2,7 @@
  * Runs Jest on the tarballs, with the configuration from the guide. Jest has its own module loader, and runs each test
  * in a realm whose `Object`, `Map` and `Error` differ from those of `structuredClone()` and `response.json()`.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { HERE } from '@dsys/machine-kit';
@@ -188,8 +188,8 @@ describe.each(['forbidden', 'simulated'])('a simulation with %s globals', (globa
 });
 `;
 
-const folder = mkdtempSync(join(tmpdir(), 'dsys-jest-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-jest-'));
+afterAll(remove);
 
 /** The fields of `package.json` that the guide shows for Jest. */
 const guide = readFileSync(join(ROOT, 'apps/docs/guide/installing.md'), 'utf8');

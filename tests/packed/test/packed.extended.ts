@@ -2,7 +2,7 @@
  * Installs each published package from its tarball into an empty project. Packages are discovered automatically: entry
  * points come from the manifest, and test programs from the README.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CURL, describeWith, HERE } from '@dsys/machine-kit';
@@ -24,7 +24,7 @@ const COUNTER_PAGE = new URL('./counter-over-http.md', import.meta.url);
 const RAFT_TEXT = readFileSync(join(ROOT, 'packages/raft/README.md'), 'utf8');
 const RAFT_INSTALLS = /(?:add\.mjs|npm install) (@dsys.+)$/m.exec(RAFT_TEXT)![1]!.split(' ');
 const members = published(readMembers(ROOT));
-const folder = mkdtempSync(join(tmpdir(), 'dsys-packed-'));
+const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-packed-'));
 const own = (member: Member): string => member.manifest.name.slice(SCOPE.length);
 let projects: Readonly<Record<string, Project>>;
 
@@ -43,7 +43,7 @@ beforeAll(async () => {
   projects = await install(join(folder, 'projects'), { ...Object.fromEntries(wanted), ...quickStarts }, tarballs);
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(remove);
 
 test('published packages are found', () => {
   expect(members.length).toBeGreaterThan(0);

@@ -1,5 +1,5 @@
 /** The quick case of `packed.extended.ts`: one package, installed from tarballs with its dependencies. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,8 +9,8 @@ import { pack } from '../../../scripts/pack.ts';
 import { install } from './consumer.ts';
 
 test('@dsys/hashring places a key in a project that installed its tarball', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'dsys-tarball-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-tarball-'));
+  onTestFinished(remove);
   const tarballs = new Map<string, string>();
   for (const member of published(readMembers(ROOT)))
     if (['@dsys/hash', '@dsys/codec', '@dsys/hashring'].includes(member.manifest.name))

@@ -1,21 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Driver } from '@dsys/core/driver';
 import { Bundles } from '@dsys/machine-kit';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { bytes, logged, Notebook, Puppet, type PuppetTypes, text } from './puppet.ts';
 
-const until = async (is: () => boolean): Promise<void> => {
-  while (!is()) await new Promise((resolve) => setImmediate(resolve));
-};
+const until = (holds: () => boolean) => vi.waitUntil(holds, { timeout: 50_000, interval: 1 });
 
 test('snapshots and records survive a restart on file storage', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'driver-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'driver-'));
   const start = async () => {
     const puppet = new Puppet();
     puppet.play = logged();
@@ -25,7 +23,7 @@ test('snapshots and records survive a restart on file storage', async () => {
       options: { play: () => [] },
       id: 'a',
       transport: memoryNetwork().join('a'),
-      storage: await openLog(folder, { segmentBytes: 64 * 1024 }),
+      storage: await openLog(folder.path, { segmentBytes: 64 * 1024 }),
       stateMachine,
     });
     const perform = (outputs: Extract<PuppetTypes['input'], { type: 'do' }>['outputs'], until: string) => {
@@ -50,19 +48,17 @@ test('snapshots and records survive a restart on file storage', async () => {
   await again.perform([{ type: 'install', index: 3, name: 's3' }], 'applied 3');
   expect(again.stateMachine.notes).toEqual(['x', 'y', 'z']);
   await again.driver.close();
-  await rm(folder, { recursive: true });
 });
 
 test('the process exits once its node is closed, despite a deadline one year away', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'driver-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'driver-'));
   const child = spawn(
     process.execPath,
-    [...new Bundles(import.meta.dirname, ['node-process.ts']).argv('node-process.ts'), folder],
+    [...new Bundles(import.meta.dirname, ['node-process.ts']).argv('node-process.ts'), folder.path],
     { stdio: ['ignore', 'pipe', 'inherit'] },
   );
   let said = '';
   child.stdout.on('data', (chunk: Buffer) => (said += String(chunk)));
   const [code] = (await once(child, 'exit')) as [number];
   expect({ code, said }).toEqual({ code: 0, said: 'applied\nrunning, woken in a year\nclosed\n' });
-  await rm(folder, { recursive: true });
 });

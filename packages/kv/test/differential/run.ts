@@ -1,7 +1,6 @@
 /** Sends the same random calls to two servers, and throws at the first difference. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { between, chance, pick, type Random, seededRandom } from '@dsys/core';
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import { hasFix } from '../../src/etcd/client/watch-stream.ts';
 import type { Message, ResponseOf } from '../../src/etcd/proto/index.ts';
 import { casesOf, casesOfEvent } from './coverage.ts';
@@ -163,5 +162,5 @@ function dropThrough({ events }: WatchLog, revision: number): void {
 
 /** Waits for a condition. If it never holds, the comparison that follows shows what is missing. */
 async function settle(condition: () => boolean): Promise<void> {
-  for (let i = 0; i < 20_000 && !condition(); i++) await sleep(1);
+  await vi.waitUntil(condition, { timeout: 30_000, interval: 1 }).catch(() => undefined);
 }

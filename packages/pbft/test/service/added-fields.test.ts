@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CommandRunner, handlersOf } from '@dsys/core/service/internal';
@@ -25,8 +25,8 @@ test('a field that the first checkpoint lacks is reported until it exists, and a
 
 describe('a member with a directory', () => {
   function directory() {
-    const dir = mkdtempSync(join(tmpdir(), 'dsys-paths-'));
-    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const { path: dir, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-paths-'));
+    onTestFinished(remove);
 
     /** Returns the codes of the warnings. */
     async function start(state: object, checkpoint: object, { isTransferred = false, commands = {} } = {}) {

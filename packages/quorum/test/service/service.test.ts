@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -154,8 +154,8 @@ describe('errors', () => {
     [{ prefixes: { a: 'list' } }, /prefixes/],
     [{ resolve: 1 }, /resolve must be a function/],
   ])('openQuorum rejects %j before it opens anything', async (more, message) => {
-    const dir = mkdtempSync(join(tmpdir(), 'dsys-quorum-'));
-    onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+    const { path: dir, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-quorum-'));
+    onTestFinished(remove);
     const options = { name: 'shop', id: 'n1', dir, members: { n1: '127.0.0.1:1', n2: '127.0.0.1:2' } };
     await expect(openQuorum({ ...options, ...more } as never)).rejects.toThrow(message);
     expect(readdirSync(dir)).toEqual([]);

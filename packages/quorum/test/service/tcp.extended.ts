@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,8 +13,8 @@ import { failure } from './cluster.ts';
 const secretOf = (name: string) => `${name}-0123456789abcdefghijklmnopqrstuvwxyz`;
 
 async function setup() {
-  const root = mkdtempSync(join(tmpdir(), 'dsys-quorum-service-'));
-  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'dsys-quorum-service-'));
+  onTestFinished(remove);
   const ports = await Promise.all([1, 2, 3, 4, 5].map(() => freePort()));
   return { root, addresses: ports.map((port) => `127.0.0.1:${port}`) };
 }

@@ -1,5 +1,5 @@
 import { MessageChannel } from 'node:worker_threads';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { type MessagePortTransport, openMessagePorts, type PortLike } from '../../src/message-port/index.ts';
 import { transportCases } from '../../src/testing/index.ts';
 import { MESSAGE_PORT, messagePortHarness, moment } from './harness.ts';
@@ -26,9 +26,7 @@ function channel(): [PortLike, PortLike] {
   return [port1, port2];
 }
 
-const until = async (isSo: () => boolean): Promise<void> => {
-  while (!isSo()) await moment();
-};
+const until = (holds: () => boolean) => vi.waitUntil(holds, { timeout: 50_000, interval: 2 });
 
 /** Tracks the connected peers of a transport. */
 function ups(transport: MessagePortTransport): Set<string> {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import type { TransportEvents } from '../../src/index.ts';
 import { encodeBatch, encodeHello, type PipeHello } from '../../src/piped/wire.ts';
@@ -205,7 +205,7 @@ describe('connections', () => {
     socket.send(encodeHello(HELLO));
     await next(hub, 'up');
     for (let i = 0; i < 20; i++) hub.send('leaf', new Uint8Array(10));
-    while (messages.length < 2) await new Promise((resolve) => setTimeout(resolve, 1));
+    await vi.waitUntil(() => messages.length >= 2, 50_000);
     expect(messages.map(({ length }) => length)).toEqual([expect.any(Number), 2 + 20 * 11]);
   });
 });

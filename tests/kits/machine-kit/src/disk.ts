@@ -1,6 +1,6 @@
 /** Disk fault injection for one child process, through a preloaded library (`disk.c`) that reads a control file. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,11 +10,10 @@ let shim: Uint8Array | null = null;
 /** Builds the library, once per process. */
 function buildShim(): Uint8Array {
   if (shim !== null) return shim;
-  const folder = mkdtempSync(join(tmpdir(), 'shim-'));
-  const [source, library] = [fileURLToPath(new URL('disk.c', import.meta.url)), join(folder, 'faulty.so')];
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'shim-'));
+  const [source, library] = [fileURLToPath(new URL('disk.c', import.meta.url)), join(folder.path, 'faulty.so')];
   execFileSync('gcc', ['-shared', '-fPIC', '-O1', '-o', library, source, '-ldl']);
   shim = readFileSync(library);
-  rmSync(folder, { recursive: true });
   return shim;
 }
 

@@ -2,7 +2,7 @@
  * Simulates a package's mutants (`test/mutants.ts`). Each system is bundled with the mutant and runs until a seed finds
  * a violation or the time is up.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -46,16 +46,13 @@ export async function readRows(root: string, name: string): Promise<readonly Row
   const file = join(root, 'packages', name, 'test', 'mutants.ts');
   if (!existsSync(file)) throw new BadInput(`packages/${name} has no test/mutants.ts`);
 
-  const folder = mkdtempSync(join(tmpdir(), 'dsys-mutants-'));
-  const outfile = join(folder, 'rows.mjs');
-  try {
-    await build({ entryPoints: [file], bundle: true, outfile, format: 'esm', platform: 'node', logLevel: 'silent' });
-    const { rows } = (await import(pathToFileURL(outfile).href)) as { rows?: readonly Row[] };
-    if (!Array.isArray(rows)) throw new BadInput(`packages/${name}/test/mutants.ts exports no rows`);
-    return rows;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'dsys-mutants-'));
+  const outfile = join(folder.path, 'rows.mjs');
+
+  await build({ entryPoints: [file], bundle: true, outfile, format: 'esm', platform: 'node', logLevel: 'silent' });
+  const { rows } = (await import(pathToFileURL(outfile).href)) as { rows?: readonly Row[] };
+  if (!Array.isArray(rows)) throw new BadInput(`packages/${name}/test/mutants.ts exports no rows`);
+  return rows;
 }
 
 /** Throws `BadInput` where the text of one is not in its file exactly once: better before an hour of seeds than behind it. */

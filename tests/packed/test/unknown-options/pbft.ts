@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Recovery, withBufferedSnapshots } from '@dsys/core';
@@ -59,8 +59,8 @@ const onNode = using(() => PbftNode.bootstrap(nodeOptions()));
 const onClient = using(openClient);
 const onCluster = using(() => testCluster(service));
 const inDirectory = using(async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'dsys-pbft-'));
-  return { dir, close: () => rm(dir, { recursive: true }) };
+  const { path: dir, remove } = await mkdtempDisposable(join(tmpdir(), 'dsys-pbft-'));
+  return { dir, close: remove };
 });
 
 const approve = (given: object) => approveChange(checkCluster(cluster), given, key);

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@dsys/machine-kit/ports';
@@ -46,14 +46,10 @@ const onStore = (call: (store: QuorumStore, unknown: object) => unknown) => (unk
   withCluster({}, (cluster) => call(cluster.member('n1'), unknown));
 
 async function open(more: object) {
-  const dir = await mkdtemp(join(tmpdir(), 'dsys-'));
-  try {
-    const members = { n1: `127.0.0.1:${await freePort()}` };
-    const options = { name: 'shop', id: 'n1', dir, members, create: 'if-all-empty', insecure: true } as const;
-    await (await openQuorum({ ...options, ...more })).close();
-  } finally {
-    await rm(dir, { recursive: true });
-  }
+  await using dir = await mkdtempDisposable(join(tmpdir(), 'dsys-'));
+  const members = { n1: `127.0.0.1:${await freePort()}` };
+  const options = { name: 'shop', id: 'n1', dir: dir.path, members, create: 'if-all-empty', insecure: true } as const;
+  await (await openQuorum({ ...options, ...more })).close();
 }
 
 async function restore(node: QuorumNode, target: RestoreTarget) {

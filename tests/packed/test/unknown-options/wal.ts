@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDisk, openMemory } from '@dsys/wal';
@@ -8,12 +8,8 @@ import type { Rows } from './rows.ts';
 const records = [Uint8Array.of(1)];
 
 async function inFolder(use) {
-  const folder = await mkdtemp(join(tmpdir(), 'options-'));
-  try {
-    return await use(folder);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'options-'));
+  return await use(folder.path);
 }
 
 const withLog = (use) =>
