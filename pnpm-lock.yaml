@@ -1420,6 +1420,9 @@ importers:
 
   tests/kits/scenario-kit:
     dependencies:
+      '@dsys/check':
+        specifier: workspace:^
+        version: link:../../../packages/check
       '@dsys/codec':
         specifier: workspace:^
         version: link:../../../packages/codec

@@ -50,8 +50,12 @@ export class Cluster extends NodeCluster<MultiPaxosNode> {
     return this.keep(parts, MultiPaxosNode[how](parts));
   }
 
+  bootstrap(id: string, overrides: Partial<MultiPaxosNodeOptions>): Promise<MultiPaxosNode> {
+    return this.start('bootstrap', id, overrides);
+  }
+
   async all(overrides: Partial<MultiPaxosNodeOptions> = {}): Promise<this> {
-    for (const id of this.ids) await this.start('bootstrap', id, overrides);
+    for (const id of this.ids) await this.bootstrap(id, overrides);
     return this;
   }
 

@@ -2,6 +2,6 @@
 export { CUT_OFF, ms, SUSPENDS } from './faults.ts';
 export { hintCoverage, leasesEndFirst, slowLinkHintsIn, withLeaderDownHints } from './leader-down.ts';
 export { PersistentArray } from './persistent-array.ts';
-export { overlapCoverage, readSpace } from './reads.ts';
+export { overlapCoverage } from './reads.ts';
 export { randomRelease, releaseMonitor } from './releases.ts';
 export { systemTable } from './table.ts';
