@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { handlersOf } from '../../src/replicated/definition.ts';
+import { adviceOnResult } from '../../src/service/releases/status.ts';
 import { dryRunOf as run } from './dry-run.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
@@ -23,6 +24,10 @@ const JOBS = { pending: [1, 2].map((id) => ({ id, name: `job ${id}` })), done: [
 const ADA = { name: 'Ada' };
 const BY_ID = new Map(['ada', 'bob'].map((id) => [id, { id }]));
 const COUNTER = { stored: { next: 4 }, before: { next: 1 } };
+const NESTED_COUNTER = { stored: { ids: { orders: { next: 4 } } }, before: { ids: { orders: { next: 1 } } } };
+const DUE = Temporal.PlainDate.from('2030-01-31');
+const INVOICES = { stored: [{ due: DUE }, { due: null }], before: [] };
+const EMAILS = { stored: [{ email: 'ada@example.com' }, { email: null }], before: [] };
 
 const dictionary = (fields: object) => Object.assign(Object.create(null), fields);
 const table = (size: number) => Object.fromEntries(Array.from({ length: size }, (_, i) => [`u${i}`, { n: i }]));
@@ -30,6 +35,18 @@ const without = (state: object, name: string) => Object.fromEntries(Object.entri
 const eachAccount =
   (change: Migrate): Migrate =>
   (state) => ({ ...state, accounts: new Map([...state.accounts].map(([id, each]) => [id, change(each)])) });
+
+const eachDue =
+  (change: Migrate): Migrate =>
+  (invoices) =>
+    invoices.map(({ due }) => ({ due: change(due) }));
+
+/** Returns a Map of entries, each of which refers to the next. */
+function linkedEntries(size: number): Map<number, object> {
+  const entries = Array.from({ length: size }, (_, hits) => ({ hits, newer: null as object | null }));
+  for (const [i, entry] of entries.entries()) entry.newer = entries[i + 1] ?? null;
+  return new Map(entries.entries());
+}
 
 function dryRun(migrate: Migrate, release: Release = {}): Promise<unknown> {
   const { stored = BANK, before = stored, state = before, commands = {}, discards = [] } = release;
@@ -271,13 +288,77 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
   ['resets a text', 'state.motto (reset)', () => ({ motto: '' }), { stored: { motto: 'x' }, before: { motto: '' } }],
   ['resets a time to null', 'state.at (reset)', () => ({ at: null }), { stored: { at: 5 }, before: { at: null } }],
   ['resets a bigint', 'state.next (reset)', () => ({ next: 0n }), { stored: { next: 5n }, before: { next: 0n } }],
+  ['resets a nested counter', 'state.ids.orders.next (reset)', () => NESTED_COUNTER.before, NESTED_COUNTER],
+  [
+    'resets a nested time to null',
+    'state.job.at (reset)',
+    () => ({ job: { at: null } }),
+    { stored: { job: { at: 5 } }, before: { job: { at: null } } },
+  ],
+  ['spreads each Date', 'state.accounts[*].since (emptied)', eachAccount((a) => ({ ...a, since: { ...a.since } }))],
+  ['spreads each Temporal value', 'state[*].due (emptied)', eachDue((due) => due && { ...due }), INVOICES],
+  ['turns a date into an object without a prototype', 'state[*].due (emptied)', eachDue(dictionary), INVOICES],
+  [
+    'spreads the only date in a dictionary',
+    'state[*] (emptied)',
+    (s) => ({ ...s, at: { ...s.at } }),
+    { stored: { at: DUE, name: 'x', tags: {} }, before: {} },
+  ],
+  [
+    'removes a record, and spreads the date of the other',
+    'state[*].due (emptied)',
+    () => [{ due: {} }],
+    { stored: [{ due: DUE }, { due: DUE }] },
+  ],
+  [
+    'renames a nullable field, and drops one of its values',
+    'state[*].email (missing)',
+    () => [{ emails: [] }, { emails: [] }],
+    EMAILS,
+  ],
+  [
+    'keeps a repeated value only once',
+    'state[*].city (missing)',
+    () => [{ cities: ['Oslo'] }, { cities: [] }],
+    { stored: [{ city: 'Oslo' }, { city: 'Oslo' }] },
+  ],
+  [
+    'drops a field of linked records',
+    'state[*].hits (missing), state[*].newer (missing in linked records)',
+    (s) => Object.assign(s, ...[...s.values()].map((entry) => void delete entry.hits)),
+    { stored: linkedEntries(100), before: new Map() },
+  ],
+  [
+    'misspells a field in the last of many linked records',
+    'state[*].newer (undefined in linked records)',
+    (s) => Object.assign(s, (s.get(99).hits = undefined)),
+    { stored: linkedEntries(100), before: new Map() },
+  ],
+  [
+    'drops a field of the leaves of a tree',
+    'state.parts (missing in linked records)',
+    () => ({ parts: [{ parts: [{ parts: [{ id: 1 }] }] }] }),
+    { stored: { parts: [{ parts: [{ parts: [{ id: 1, price: 2 }] }] }] } },
+  ],
+  [
+    'drops a field below two collections of one name',
+    'state.items[*].items[*].price (missing)',
+    () => ({ items: [{ items: [{ id: 1 }] }] }),
+    { stored: { items: [{ items: [{ id: 1, price: 2 }] }] } },
+  ],
+  [
+    'drops a field below three levels of arrays',
+    'state[*][*][*].price (missing)',
+    () => [[[{ id: 1 }]]],
+    { stored: [[[{ id: 1, price: 2 }]]] },
+  ],
 ];
 
 test.each(LOSSES)(
   'a migration that %s fails with %s, unless discards lists it',
   async (_, listed, migrate, release) => {
     await expect(dryRun(migrate, release)).rejects.toMatchObject({
-      message: `migrate loses data that discards does not list: ${listed}`,
+      message: `in state version 2, migrate loses data that discards does not list: ${listed}`,
     });
 
     const discards = listed.split(', ').map((each) => each.replace(/ \([\w ]+\)$/, ''));
@@ -310,7 +391,9 @@ test.each<[string, string, Migrate, Release]>([
     { before: { coupon: 1 }, state: { next: 1 }, commands: { take: (s) => s.next++ } },
   ],
 ])('a migration that %s fails, because its result lacks %s', async (_, listed, migrate, release) => {
-  await expect(dryRun(migrate, release)).rejects.toMatchObject({ message: `the result of migrate lacks ${listed}` });
+  await expect(dryRun(migrate, release)).rejects.toMatchObject({
+    message: `in state version 2, the result of migrate lacks ${listed}`,
+  });
 });
 
 test('a migration that assigns its records to the properties of a Map fails', async () => {
@@ -378,7 +461,39 @@ test.each<[string, Migrate, Release?]>([
   ['replaces null by the default', () => ({ next: 1 }), { ...COUNTER, stored: { next: null } }],
   ['keeps a null', (s) => s, { stored: { at: null } }],
   ['resets a flag', () => ({ isOpen: false }), { stored: { isOpen: true }, before: { isOpen: false } }],
-  ['resets a nested number', () => ({ a: { n: 0 } }), { stored: { a: { n: 5 } }, before: { a: { n: 0 } } }],
+  [
+    'moves a nested counter, and resets it',
+    (s) => ({ ...NESTED_COUNTER.before, last: s.ids.orders.next }),
+    NESTED_COUNTER,
+  ],
+  [
+    'gives an unchanged nested number another default',
+    () => ({ limits: { daily: 7 } }),
+    { stored: { limits: { daily: 1 } }, state: { limits: { daily: 7 } } },
+  ],
+  ['sets a number in all records to 0', eachAccount((a) => ({ ...a, balance: 0 }))],
+  ['turns each date into text', eachDue((due) => due?.toString() ?? null), INVOICES],
+  ['turns each date into a record, and null into {}', eachDue((due) => (due ? { year: due.year } : {})), INVOICES],
+  ['turns each date into a list, and null into []', eachDue((due) => (due ? [due] : [])), INVOICES],
+  ['moves each date, and leaves {}', (s) => s.map(({ due }) => ({ due: {}, deadline: due })), INVOICES],
+  ['replaces each date by null, and keeps a {}', () => [null, {}], { stored: [DUE, {}] }],
+  ['replaces a text by {}, and keeps a date', () => [DUE, {}], { stored: [DUE, 'none'] }],
+  [
+    'removes a record with a date, and turns null into {}',
+    (s) => s.slice(1).map(({ due }) => ({ due: due ?? {} })),
+    { stored: [{ due: DUE }, ...INVOICES.stored] },
+  ],
+  ['turns a nullable field into a list', (s) => s.map(({ email }) => ({ emails: email ? [email] : [] })), EMAILS],
+  [
+    'renames a nullable field, and omits its nulls',
+    (s) => s.map(({ email }) => (email ? { mail: email } : {})),
+    EMAILS,
+  ],
+  [
+    'turns a nullable record into a list',
+    (s) => s.map(({ home }) => ({ homes: home ? [home] : [] })),
+    { stored: [{ home: { zip: 1 } }, { home: null }] },
+  ],
   [
     'discards a field, and adds an optional one to other records',
     (s) => without(eachAccount((a) => ({ ...a, email: undefined }))(s) as object, 'audit'),
@@ -507,7 +622,7 @@ test.each<[string, string, Migrate, object?]>([
   await expect(
     dryRun(migrate, { discards: ['state.accounts[*].balance'], ...(state && { state }) }),
   ).rejects.toMatchObject({
-    message: `migrate loses data that discards does not list: ${listed}`,
+    message: `in state version 2, migrate loses data that discards does not list: ${listed}`,
   });
 });
 
@@ -559,6 +674,27 @@ test('each migration of a chain is checked with its own discards', async () => {
   const third = { ...FIRST, stateVersion: 3, migrate: (state: object) => state, discards: { 3: ['state.cache'] } };
   await expect(run({ ...third, previous: CLEARING }, FIRST.state)).rejects.toThrow('state.cache (emptied)');
   expect(await run({ ...third, previous: DECLARED }, FIRST.state)).toEqual({ cache: [] });
+});
+
+test('the error of a chain names the state version whose definition needs discards', async () => {
+  const third = { ...FIRST, stateVersion: 3, previous: CLEARING, migrate: (state: object) => state };
+  const error = await run(third, FIRST.state).then(() => '', String);
+  expect(error).toContain('in state version 2, migrate loses');
+  expect(adviceOnResult(error)).toContain("the definition that has stateVersion 2: discards: { 2: ['PATH'] }");
+});
+
+test('a logged error without a state version still gets the advice on discards', () => {
+  const error = 'migrate loses data that discards does not list: state.cache (emptied)';
+  expect(adviceOnResult(error)).toContain("the definition that has stateVersion N: discards: { N: ['PATH'] }");
+});
+
+test('a date counts as emptied even if the program has registered its class', async () => {
+  const types = {
+    day: { is: (value) => value instanceof Temporal.PlainDate, toBytes: () => Uint8Array.of(1), fromBytes: () => DUE },
+  };
+  const previous = { state: [], commands: {}, types };
+  const next = { ...previous, stateVersion: 2, previous, migrate: () => [{}] };
+  await expect(run(next, [DUE])).rejects.toThrow('state[*] (emptied)');
 });
 
 test('a migration cannot change a constant that its predecessor has returned', async () => {

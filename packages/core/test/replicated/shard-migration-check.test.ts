@@ -24,6 +24,11 @@ const onlyBob =
 test.each<[string, RegExp, Migrate, object?]>([
   ['drops an optional field', /^key "bob".*: state.email \(missing\)$/, ({ email, ...value }) => value],
   ['resets a number of all keys', /: state.credit \(reset\)$/, (value) => ({ ...value, credit: 10 })],
+  [
+    'resets a nested number of all keys',
+    /version 2, .*: state.home.zip \(reset\)$/,
+    (v) => ({ ...v, home: { zip: 0 } }),
+  ],
   ['empties a list of all keys', /: state.items \(emptied\)$/, (value) => ({ ...value, items: [] })],
   [
     'omits a listed field of one key',
@@ -49,6 +54,7 @@ test.each<[string, RegExp, Migrate, object?]>([
 
 test.each<[string, Migrate]>([
   ['resets a number of one key', onlyBob((value) => ({ ...value, credit: 10 }))],
+  ['resets a nested number of one key', onlyBob((value) => ({ ...value, home: { zip: 0 } }))],
   ['empties the list of one key', onlyBob((value) => ({ ...value, items: [] }))],
   ['renames an optional field', ({ email, ...value }) => ({ ...value, mail: email })],
   ['drops the field that repeats the key', ({ id, ...value }) => value],
@@ -59,6 +65,12 @@ test.each<[string, Migrate]>([
 test('a migration need not restore a field that a command has deleted from one key', async () => {
   const stored = { ...STORED, cy: { credit: 1, items: [] } };
   await expect(dryRun((value) => value, INITIAL, stored)).resolves.toBeDefined();
+});
+
+test('a migration that turns the date of one key into {} fails', async () => {
+  const stored = { ada: { at: new Date(1) }, bob: { at: new Date(2) } };
+  const migrate = onlyBob(({ at }) => ({ at: { ...at } }));
+  await expect(dryRun(migrate, {}, stored, {})).rejects.toThrow('state.at (emptied)');
 });
 
 test('the properties of a value are fields, even if initial() returns none', async () => {

@@ -2,11 +2,13 @@
 import { HashMultiset, hashOf } from './hash-multiset.ts';
 import { unmovedPatterns, type ValuesByPattern } from './moved-values.ts';
 import { ITEMS, type PathPattern } from './path-patterns.ts';
-import type { Pattern, PatternTree } from './pattern-tree.ts';
+import type { Counts, Pattern, PatternTree } from './pattern-tree.ts';
 
 export interface Loss {
   readonly path: PathPattern;
   readonly kind: 'missing' | 'emptied' | 'reset' | 'undefined' | 'NaN or invalid';
+  /** Whether the loss is somewhere below the path, which is a link between records. */
+  readonly isInLinkedRecords?: boolean;
   /** On a shard, a key that is affected. */
   readonly key?: string | undefined;
 }
@@ -56,7 +58,7 @@ function departuresBelow(pattern: Pattern): Departure[] {
 function departureFrom(pattern: Pattern): Loss['kind'] | null {
   const { before, after } = pattern;
   if (after.undefined > before.undefined && hasFewerData(pattern)) return 'undefined';
-  if (isEmptied(pattern)) return 'emptied';
+  if (isEmptied(pattern) || hasEmptiedDate(pattern)) return 'emptied';
   if (isGone(pattern) || hasLostName(pattern)) return 'missing';
   return isReset(pattern) ? 'reset' : null;
 }
@@ -82,10 +84,20 @@ const hasLostName = ({ before, after }: Pattern): boolean =>
   before.names !== undefined && !before.names.isAmong(after.names ?? new HashMultiset());
 
 /** Whether a pattern has lost more data than the removal of whole records explains. */
-function hasFewerData({ step, before, after, parent }: Pattern): boolean {
+function hasFewerData({ step, before, after, parent }: Pattern, dataIn = ({ data }: Counts) => data): boolean {
   const isField = typeof step === 'string';
-  const removedRecords = isField && after.data > 0 ? parent!.before.containers - parent!.after.containers : 0;
-  return before.data - after.data > Math.max(0, removedRecords);
+  const removedRecords = isField && dataIn(after) > 0 ? parent!.before.containers - parent!.after.containers : 0;
+  return dataIn(before) - dataIn(after) > Math.max(0, removedRecords);
+}
+
+/**
+ * Whether a date has become `{}`, as it does in a spread or a recursive copy. Empty objects that replace nulls do not count,
+ * because they leave the number of values with content as it was.
+ */
+function hasEmptiedDate(pattern: Pattern): boolean {
+  const { before, after } = pattern;
+  if (after.dates >= before.dates || after.emptyObjects <= before.emptyObjects) return false;
+  return hasFewerData(pattern, ({ data, emptyObjects }) => data - emptyObjects);
 }
 
 /** A collection also counts as emptied if it has become null. */
@@ -95,11 +107,11 @@ function isEmptied({ before, after, next }: Pattern): boolean {
 }
 
 /**
- * Whether a top-level number or text has an initial value in the result, which can be null. On a shard, it must have that
- * for all keys.
+ * Whether a number or text that an initial state lists has that initial value in the result, which can be null. On a shard,
+ * it must have that for all keys.
  */
-function isReset({ path, initial, before, after }: Pattern): boolean {
-  if (path.length !== 1 || initial === undefined || after.values.size < after.total) return false;
+function isReset({ initial, before, after }: Pattern): boolean {
+  if (initial === undefined || after.values.size < after.total) return false;
 
   const isComparable = (value: unknown): boolean =>
     isNumberOrText(value) || (value === null && before.containers === 0);

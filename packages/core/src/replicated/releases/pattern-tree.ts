@@ -22,6 +22,9 @@ export class Counts {
   invalid = 0;
   /** All other values. */
   data = 0;
+  /** The dates and Temporal values among the data, and the plain objects without a property. */
+  dates = 0;
+  emptyObjects = 0;
   /** The objects and collections among the data, and the number of their direct children. */
   containers = 0;
   children = 0;

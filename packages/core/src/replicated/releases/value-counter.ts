@@ -7,7 +7,7 @@ import { isObject } from '../../values/cbor/format.ts';
 import { ObjectMap } from '../../values/cbor/object-map.ts';
 import { type Kind, Walker } from '../../values/cbor/walker.ts';
 import { lossIn, refusalOf } from '../../values/losses.ts';
-import { temporalText } from '../../values/temporal.ts';
+import { temporalClassOf, temporalText } from '../../values/temporal.ts';
 import { builtInTemporalOf, type RegisteredTypes } from '../../values/value-format.ts';
 import { HashMultiset, hashOf } from './hash-multiset.ts';
 import { ITEMS, KEYS, OTHER_FIELDS, type Step } from './path-patterns.ts';
@@ -19,8 +19,8 @@ type BuiltInKind = Exclude<Kind, 'registered' | 'Temporal'>;
 interface Open {
   readonly parent: Open | null;
   readonly pattern: Pattern;
-  readonly isMap: boolean;
-  /** The step to the latest child. */
+  readonly kind: BuiltInKind;
+  /** The step to the latest child. In an object, it is `ITEMS` until the first property. */
   step: Step;
 }
 
@@ -51,12 +51,12 @@ export class ValueCounter extends Walker {
     const pattern = this.open === null ? this.tree.root : this.nextPattern(this.open);
     const counts = pattern[this.side];
     const kind = isObject(value) ? classOrDictionary(value) : null;
-    const temporalClass = kind === null && isObject(value) ? builtInTemporalOf(value, this.types) : null;
-    if (temporalClass !== null) {
-      this.countLeaf(counts, `${temporalClass} ${temporalText(value as object, temporalClass)}`);
+    if (kind === null && isObject(value)) {
+      this.countInstance(counts, value);
     } else if (kind === null || kind === 'Uint8Array') {
       this.countLeaf(counts, value);
     } else if (kind === 'Date') {
+      counts.dates++;
       this.countLeaf(counts, Number(value));
     } else {
       counts.data++;
@@ -66,12 +66,14 @@ export class ValueCounter extends Walker {
   }
 
   protected override leave(): void {
-    this.open = this.open!.parent;
+    const { parent, pattern, kind, step } = this.open!;
+    if (step === ITEMS && (kind === 'Object' || kind === 'dictionary')) pattern[this.side].emptyObjects++;
+    this.open = parent;
   }
 
   /** Returns the pattern of a container's next child. A property's name is counted too, unless that pattern has it. */
   private nextPattern(open: Open): Pattern {
-    if (open.isMap) open.step = open.step === KEYS ? ITEMS : KEYS;
+    if (open.kind === 'Map') open.step = open.step === KEYS ? ITEMS : KEYS;
     open.pattern[this.side].children++;
 
     const pattern = this.tree.childOf(open.pattern, open.step);
@@ -84,6 +86,14 @@ export class ValueCounter extends Walker {
       counts.names.add(hashOf(open.step));
     }
     return pattern;
+  }
+
+  /** A Temporal value is opaque if the program has registered its class, but it is still a date. */
+  private countInstance(counts: Counts, instance: object): void {
+    if (temporalClassOf(instance) !== null) counts.dates++;
+
+    const name = builtInTemporalOf(instance, this.types);
+    this.countLeaf(counts, name === null ? instance : `${name} ${temporalText(instance, name)}`);
   }
 
   private countLeaf(counts: Counts, value: unknown): void {
@@ -120,7 +130,7 @@ export class ValueCounter extends Walker {
 
     pattern[this.side].containers++;
     this.enter(container, kind);
-    this.open = { parent: this.open, pattern, isMap: kind === 'Map', step: ITEMS };
+    this.open = { parent: this.open, pattern, kind, step: ITEMS };
   }
 }
 
