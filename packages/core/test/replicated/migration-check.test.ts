@@ -325,7 +325,10 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
   [
     'drops a field of linked records',
     'state[*].hits (missing), state[*].newer (missing in linked records)',
-    (s) => Object.assign(s, ...[...s.values()].map((entry) => void delete entry.hits)),
+    (s) => {
+      for (const entry of s.values()) delete entry.hits;
+      return s;
+    },
     { stored: linkedEntries(100), before: new Map() },
   ],
   [
