@@ -294,8 +294,7 @@ describe('the sandbox', () => {
     ['setInterval', () => setInterval(() => undefined, 1)],
     ['setImmediate', () => setImmediate(() => undefined)],
     ['Date.now', () => Date.now()],
-    // Some builds of Node.js have no Temporal.
-    ...(globalThis.Temporal ? [['Temporal.Now.plainDateISO', () => Temporal.Now.plainDateISO()]] : []),
+    ['Temporal.Now.plainDateISO', () => Temporal.Now.plainDateISO()],
     ['new Date()', () => new Date()],
     ['performance.now', () => performance.now()],
     ['process.hrtime.bigint', () => process.hrtime.bigint()],
@@ -308,9 +307,9 @@ describe('the sandbox', () => {
     ['randomUUID of node:crypto', () => randomUUID()],
   ];
 
-  test.each(places)(
-    '%s rejects the run with its name and call site, even after an await and a catch',
-    async (name, call) => {
+  for (const [name, call] of places) {
+    test(`${name} rejects the run with its name and call site, even after an await and a catch`, async ({ skip }) => {
+      skip(name.startsWith('Temporal') && !globalThis.Temporal, 'this build of Node.js has no Temporal');
       const system = alone(async ({ clock }) => {
         await clock.sleep(3);
         await Promise.resolve();
@@ -329,8 +328,8 @@ describe('the sandbox', () => {
       expect(error).toMatchObject({ code: 'real-world', called: name });
       expect(error!.place).toMatch(/service\.test\.ts:\d+/);
       expect(error!.message).toContain('the simulated node n1; use ');
-    },
-  );
+    });
+  }
 
   test('does not affect other code, and restores all globals', { tags: 'extended' }, async () => {
     const before = [setTimeout, Date, Date.now, performance.now, Math.random];

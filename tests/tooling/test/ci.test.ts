@@ -45,7 +45,6 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
   test('runs the fixed steps and one choice from each rotation', () => {
     expect(names().slice(2)).toEqual([
       'npm test',
-      'newcomer',
       'npm start',
       'npm run check',
       'upgrades from the latest release',
@@ -54,7 +53,8 @@ describe.skipIf(process.platform === 'win32')('.ci/run, which needs Bash,', () =
       'table of crowds',
       'old clusters',
       expect.stringMatching(/^seeds \d+\/16$/),
-      expect.stringMatching(/^(extended|generated mutants of|known bugs|soak|released data) /),
+      expect.stringMatching(/^extended \d+\/\d+$/),
+      expect.stringMatching(/^(generated mutants of|known bugs|soak|released data) /),
     ]);
   });
 
