@@ -56,9 +56,15 @@ test.each([2 ** 17, 2 ** 17 + 1])('an empty DataSketches sketch with %i counters
   expect([restored.width, restored.total]).toEqual([width, 0]);
 });
 
-test('the JSON of a large empty DataSketches sketch includes its counters, which older releases require', () => {
+test('the JSON of a large empty DataSketches sketch omits its counters, and JSON that has them is restored', () => {
   const sketch = DataSketchesCountMin.create({ width: 2 ** 17 + 1, depth: 1 });
-  expect(Buffer.byteLength(sketch.toJSON().bytes, 'base64')).toBe(24 + 8 * sketch.width);
+  const json = sketch.toJSON();
+  const header = Buffer.from(json.bytes, 'base64');
+  expect(header).toHaveLength(16);
+
+  // Releases up to 0.13.0 wrote no flag for an empty sketch, a total of 0, and all counters.
+  const stored = Buffer.concat([header.fill(0, 3, 4)], 24 + 8 * sketch.width);
+  expect(DataSketchesCountMin.fromJSON({ ...json, bytes: stored.toString('base64') }).toJSON()).toEqual(json);
 });
 
 // Users have stored this format, so the sample must never change.
