@@ -245,7 +245,7 @@ describe('serve', () => {
       '--peer-ca must be PEM',
     ],
     [`--members n1=PEER --max-format-level ${FORMAT_LEVEL + 1}`, 2, '--max-format-level'],
-    ['--members n1=PEER --max-format-level 6', 2, '--max-format-level must be at least 7'],
+    ['--members n1=PEER --max-format-level 7', 2, '--max-format-level must be at least 8'],
     ['--members n2=PEER', 2, "--id must be this node's key"],
     ['--members n1=PEER', 3, 'add --create if-all-empty'],
     ['--members n1=PEER --peer-listen 0.0.0.0:1', 2, 'set --secret-file or DSYS_KV_SECRET'],

@@ -4,7 +4,7 @@
  * The honest members differ in their query results and error texts, and a fourth member lies in its replies and state
  * transfers. Half of the runs have narrow links and calls up to the size limit. Most start at an earlier format version, and
  * switch under concurrent calls. A command that throws must keep its change below version 5, and none from it. A new
- * cluster must run no call below version 5.
+ * cluster must run no call below version 6.
  */
 import { below, chance, pick, shuffle } from '@dsys/core';
 import { CommandFailed } from '@dsys/core/service';
@@ -146,8 +146,8 @@ async function randomCall(env: ServiceEnv, db: Client, mayBeLarge: boolean): Pro
     return db.call.pay(id, new Uint8Array(requestBytes - overhead - missingBytes));
   });
   if (outcome === null) return false;
-  if (isNew && started.every(({ formatVersion }) => formatVersion < 5)) {
-    audit.problems.push('A new cluster has run a call below format version 5.');
+  if (isNew && started.every(({ formatVersion }) => formatVersion < 6)) {
+    audit.problems.push('A new cluster has run a call below format version 6.');
   }
   env.note('covered', outcome);
   if (isLarge && missingBytes === 0) env.note('covered', CASES.largest);

@@ -1,5 +1,6 @@
 import { ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
+import { FormatRange } from '@dsys/core/service/internal';
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, test, vi } from 'vitest';
@@ -300,7 +301,7 @@ describe('a job that sets its next time only after its last batch', () => {
       },
     ],
   ])('runs without a pause if it keeps its position in %s', async (_, definition) => {
-    for (const maxFormatLevel of [7, undefined]) {
+    for (const maxFormatLevel of [new FormatRange(7), undefined]) {
       const s = await single({ ...definition, maxFormatLevel });
       await plan(s, 20);
       await s.advance(120);

@@ -1,9 +1,10 @@
-/** A member serves no call below format level 7, and raises a cluster to that level with a majority. */
+/** A member serves no call below format level 8, and raises a cluster to that level with a majority. */
 import { describe, expect, test } from 'vitest';
-import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
+import { FORMAT_LEVEL, FormatRange, MIN_FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
 import { decodeReply, encodeRequest } from '../../../packages/core/src/replicated/wire-format.ts';
 import { first, withFee } from './ledger.ts';
 import { clusterAtLevel, holdLevel } from './old-level.ts';
+import { PAYMENTS } from './payments.ts';
 import { PROTOCOL_NAMES, type Scenario, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
 
@@ -29,7 +30,7 @@ describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
     },
   );
 
-  test.each([1, 2, 3, 4, 5, 6])(
+  test.each([1, 2, 3, 4, 5, 6, 7])(
     'a log at level %i rises while a member is down, which catches up later',
     async (level) => {
       const s = await clusterAtLevel(protocol, level);
@@ -41,6 +42,48 @@ describe.each(PROTOCOL_NAMES)('the format floor on %s', (protocol) => {
       expect(await s.run((await s.run(s.start('n3'))).query.count())).toBe(6);
     },
   );
+
+  /** Starts a cluster at level 7, whose failed command keeps its change to an instance. */
+  async function clusterWithKeptChange() {
+    const s = await scenario(protocol, { ...PAYMENTS, maxFormatLevel: new FormatRange(7) });
+    await expect(s.run(s.member('n1').call.pay('old', 30))).rejects.toThrow('overdrawn');
+    return s;
+  }
+
+  async function expectOnlyOldChange(s: Scenario, id: string, options: object): Promise<void> {
+    const firstCall = s.start(id, { ...options, maxFormatLevel: undefined }).then((db) => db.call.pay('new', 30));
+    await expect(s.run(firstCall)).rejects.toThrow('overdrawn');
+    expect(await s.run(s.member(id).read((state) => state.paid.ids))).toEqual(['old']);
+  }
+
+  test('directories of level 7 replay by its rules, and rise before the first call, with a member down', async () => {
+    const s = await clusterWithKeptChange();
+    await s.run(Promise.all(IDS.map(s.crash)));
+    s.startInBackground('n2', { maxFormatLevel: undefined });
+    await expectOnlyOldChange(s, 'n1', {});
+  });
+
+  test('a backup of level 7 rises before the first call', async () => {
+    const s = await clusterWithKeptChange();
+    await expectOnlyOldChange(s, 'n1', await s.restore(await s.backUp('n1'), 'second'));
+  });
+
+  test('a member that holds level 7 keeps serving, while an upgraded one waits until it drops the option', async () => {
+    const s = await scenario(protocol, { maxFormatLevel: new FormatRange(7) });
+    const upgraded = s.startInBackground('n1', { maxFormatLevel: undefined });
+    await s.advance(5_000);
+    expect([upgraded.isReady, await s.run(s.member('n2').call.add(1))]).toEqual([false, 1]);
+
+    for (const id of ['n2', 'n3']) await s.run(s.start(id, { maxFormatLevel: new FormatRange(7, 8) }));
+    expect((await s.run(upgraded.started)).status().formatLevel.active).toBe(8);
+  });
+
+  test.each(IDS)('a new cluster starts at level 8 if only its founder %s has that floor', async (founder) => {
+    const s = await scenario(protocol, { isStarted: false, maxFormatLevel: new FormatRange(7, 8) });
+    const starts = IDS.map((id) => s.start(id, id === founder ? { maxFormatLevel: undefined } : {}));
+    const levels = starts.map(async (start) => (await start).status().formatLevel.active);
+    expect(await s.run(Promise.all(levels))).toEqual([8, 8, 8]);
+  });
 
   test('a follower raises the level if the leader does not', async () => {
     const s = await clusterAtLevel(protocol, 4);
@@ -74,17 +117,17 @@ test('a member that is held back refuses clients, but announces the floor', asyn
 });
 
 test.each([
-  [6, 7, 'is starting, or sets maxFormatLevel to 6'],
-  [6, 6, 'runs a release that supports only level 6'],
+  [7, 8, 'is starting, or sets maxFormatLevel to 7'],
+  [7, 7, 'runs a release that supports only level 7'],
 ])('if peers announce %i of %i, every member names them and the remedy', async (announced, supported, reason) => {
   const s = await clusterAtLevel('Raft', 1);
   holdLevel(s, IDS, announced, supported);
   await s.advance(6_000);
-  const expected = `waiting for format level 7, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.12.0 or later, without the maxFormatLevel option`;
+  const expected = `waiting for format level 8, below which this release serves no calls (n2 ${reason}; n3 ${reason}). Restart n2, n3 on release 0.13.0 or later, without the maxFormatLevel option`;
   expect(s.logs).toContain(`${expected} {"node":"n1","cluster":"test"} warn`);
   for (let i = 0; i < 12; i++) {
     await s.advance(100);
-    for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 7');
+    for (const id of IDS) expect(waitOf(s, id)).toContain('waiting for format level 8');
   }
 
   holdLevel(s, []);
@@ -116,6 +159,16 @@ test.each([0, 1, MIN_FORMAT_LEVEL - 1])('maxFormatLevel: %i is rejected with the
   const s = await scenario('Raft', { isStarted: false });
   await expect(s.start('n1', { maxFormatLevel })).rejects.toMatchObject({
     code: 'bad-option',
-    message: expect.stringMatching(/^maxFormatLevel must be at least 7.*on 0.12.0, remove the option from all members/),
+    message: expect.stringMatching(/^maxFormatLevel must be at least 8.*on 0.13.0, remove the option from all members/),
   });
 });
+
+test.each([FORMAT_LEVEL + 1, 1.5, '8', { min: 7, max: 7 }])(
+  'maxFormatLevel: %j is rejected',
+  async (maxFormatLevel) => {
+    const s = await scenario('Raft', { isStarted: false });
+    await expect(s.start('n1', { maxFormatLevel })).rejects.toThrow(
+      new RegExp(`maxFormatLevel.*from ${MIN_FORMAT_LEVEL} to ${FORMAT_LEVEL}`),
+    );
+  },
+);

@@ -1,12 +1,13 @@
-/** The negotiation of a level above the floor. */
+/** The negotiation of a level above the floor. The members' floor is lowered, so that there is such a level. */
+import { FormatRange, FORMAT_LEVEL as NEXT } from '@dsys/core/service/internal';
 import { describe, expect, test } from 'vitest';
-import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL as NEXT } from '../../../packages/core/src/replicated/format-level.ts';
 import { holdLevel } from './old-level.ts';
 import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
 
-const HELD = { maxFormatLevel: FLOOR };
-const UNHELD = { maxFormatLevel: undefined };
+const FLOOR = NEXT - 1;
+const HELD = { maxFormatLevel: new FormatRange(FLOOR) };
+const UNHELD = { maxFormatLevel: new FormatRange(FLOOR, NEXT) };
 const AT_FLOOR = IDS.map(() => FLOOR);
 /** Longer than the pause between two rounds. */
 const ROUND_MS = 2_500;
@@ -22,7 +23,7 @@ const actAsOlderRelease = (s: Scenario, ...ids: string[]): void => holdLevel(s, 
 describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
   /** Starts a cluster at the floor, in which the follower `old` acts as an older release. */
   async function mixedCluster() {
-    const s = await scenario(protocol, { isStarted: false });
+    const s = await scenario(protocol, { ...UNHELD, isStarted: false });
     actAsOlderRelease(s, ...IDS);
     await s.run(Promise.all(IDS.map((id) => s.start(id))));
     const [old, other] = s.followers() as [string, string];
@@ -31,7 +32,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
   }
 
   test('a new cluster rises to the newest level, which survives a snapshot and reaches an emptied disk', async () => {
-    const s = await scenario(protocol, { nodeOptions: { keepBytes: 0 } });
+    const s = await scenario(protocol, { ...UNHELD, nodeOptions: { keepBytes: 0 } });
     await raised(s);
     for (const id of IDS) s.member(id).node.takeSnapshot();
     await s.advance(200);
@@ -176,7 +177,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
   });
 
   test.each(['n4', 'n3'])('after a raise, the empty disk of %s is admitted only after an upgrade', async (id) => {
-    const s = await scenario(protocol);
+    const s = await scenario(protocol, UNHELD);
     await raised(s);
     if (id === 'n4') await s.run(s.member('n1').members.add(id, id));
     else await s.wipe(id);
@@ -196,7 +197,7 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     ['is not the process that answers', { diskId: 'another' }, 'the leader cannot reach "n2" at n2'],
     ['supports only an earlier level', { supported: FLOOR }, '"n2" runs an older release'],
   ])('after a raise, a new node is not admitted if it %s', async (_, change, problem) => {
-    const s = await scenario(protocol, { ids: ['n1'] });
+    const s = await scenario(protocol, { ...UNHELD, ids: ['n1'] });
     await raised(s, ['n1']);
     await s.run(s.member('n1').members.add('n2', 'n2'));
     s.faults.intercept = async ({ type }, deliver) => {
@@ -208,11 +209,4 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await s.advance(300);
     expect(s.health('n2').reasons[0]!.detail).toContain(problem);
   });
-});
-
-test.each([NEXT + 1, 1.5, '1'])('maxFormatLevel: %j is rejected', async (maxFormatLevel) => {
-  const s = await scenario('Raft', { isStarted: false });
-  await expect(s.start('n1', { maxFormatLevel })).rejects.toThrow(
-    new RegExp(`maxFormatLevel.*from ${FLOOR} to ${NEXT}`),
-  );
 });

@@ -1,18 +1,23 @@
-/** A new cluster's first call runs at the highest format level that all its founders allow, whichever of them fails. */
+/**
+ * A new cluster's first call runs at the highest format level that all its founders allow, whichever of them fails.
+ * The members' floor is lowered, so that there is a level to choose.
+ */
 import { ManualClock } from '@dsys/core/driver';
+import { FORMAT_LEVEL, FormatRange } from '@dsys/core/service/internal';
 import { testKvCluster } from '@dsys/kv/testing';
 import * as paxosShards from '@dsys/paxos/shards-testing';
 import * as raftShards from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MIN_FORMAT_LEVEL as FLOOR, FORMAT_LEVEL } from '../../../packages/core/src/replicated/format-level.ts';
 import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../packages/core/src/service/cluster/founders-level.ts';
 import * as replicas from '../../../packages/core/src/service/member/replica.ts';
 import { bank } from '../sharded-bank.ts';
-import { clusterAtLevel, holdLevel, OLD_WIRE_VERSION } from './old-level.ts';
+import { clusterAtLevel, holdLevel } from './old-level.ts';
 import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
 import { IDS, PROTOCOLS, virtualCluster, virtualTime } from './virtual-cluster.ts';
 
-const HELD = { maxFormatLevel: FLOOR };
+const FLOOR = FORMAT_LEVEL - 1;
+const HELD = { maxFormatLevel: new FormatRange(FLOOR) };
+const UNHELD = { maxFormatLevel: new FormatRange(FLOOR, FORMAT_LEVEL) };
 
 const without = (id: string) => IDS.filter((other) => other !== id);
 const levelOf = (db: ReturnType<Scenario['member']>) => db.status().formatLevel.active;
@@ -41,7 +46,7 @@ async function crashAll(s: Scenario): Promise<void> {
 }
 
 describe.each(PROTOCOL_NAMES)('a new cluster on %s', (protocol) => {
-  const unstarted = (options = {}) => scenario(protocol, { ...options, isStarted: false });
+  const unstarted = (options = {}) => scenario(protocol, { ...UNHELD, ...options, isStarted: false });
 
   describe.each(IDS)('whose founder %s', (founder) => {
     const others = without(founder);
@@ -109,14 +114,6 @@ describe.each(PROTOCOL_NAMES)('a new cluster on %s', (protocol) => {
       expect(await startAll(s, [founder])).toEqual([FORMAT_LEVEL]);
       await expectTransaction(s, founder);
     });
-
-    test('refuses the request, as 0.12.0 does, starts at the floor', async () => {
-      const s = await unstarted();
-      s.faults.maxWireVersions[founder] = OLD_WIRE_VERSION;
-      // That release would not ask for the level either, so its own limit stands in for the missing record.
-      expect(await startAll(s, IDS, (id) => (id === founder ? HELD : {}))).toEqual(IDS.map(() => FLOOR));
-      await expectTransaction(s, others[0]!);
-    });
   });
 
   test('waits for a founder that does not state its level, and names it', async () => {
@@ -148,7 +145,7 @@ describe.each(PROTOCOL_NAMES)('a new cluster on %s', (protocol) => {
   });
 
   test('no longer has the file once its members are ready', async () => {
-    const s = await scenario(protocol);
+    const s = await scenario(protocol, UNHELD);
     for (const id of IDS) expect(await filesOf(s, id)).not.toContain(FOUNDERS_LEVEL_FILE);
   });
 });
@@ -157,7 +154,7 @@ describe.each(PROTOCOL_NAMES)('an existing cluster on %s', (protocol) => {
   test('serves at its level while a member is down', async () => {
     const s = await scenario(protocol, HELD);
     await crashAll(s);
-    expect(await startAll(s, ['n1', 'n2'], () => ({ maxFormatLevel: undefined }))).toEqual([FLOOR, FLOOR]);
+    expect(await startAll(s, ['n1', 'n2'], () => UNHELD)).toEqual([FLOOR, FLOOR]);
     expect(await s.run(s.member('n1').call.add(1))).toBe(1);
   });
 
@@ -165,22 +162,22 @@ describe.each(PROTOCOL_NAMES)('an existing cluster on %s', (protocol) => {
     const s = await clusterAtLevel(protocol, 6);
     for (const id of IDS)
       await s.run(writeFoundersLevel(s.storage(id).snapshots, s.replica(id).clusterId, FORMAT_LEVEL));
-    expect((await s.upgrade({}, ['n1', 'n2'])).map(levelOf)).toEqual([FLOOR, FLOOR]);
+    expect((await s.upgrade(UNHELD, ['n1', 'n2'])).map(levelOf)).toEqual([FLOOR, FLOOR]);
   });
 
   test('with a sole member rises before its first call after an upgrade', async () => {
     const s = await scenario(protocol, { ...HELD, ids: ['n1'] });
     await s.run(s.member('n1').call.add(1));
-    expect(await startAll(s, ['n1'], () => ({ maxFormatLevel: undefined }))).toEqual([FORMAT_LEVEL]);
+    expect(await startAll(s, ['n1'], () => UNHELD)).toEqual([FORMAT_LEVEL]);
   });
 });
 
 test.each(PROTOCOLS)(
   'a test cluster on %s starts at the highest level that its options allow',
   async (_, testCluster) => {
-    for (const maxFormatLevel of [FLOOR, FORMAT_LEVEL]) {
-      const { member, run } = await virtualCluster(testCluster, { maxFormatLevel });
-      expect(IDS.map((id) => member(id).status().formatLevel.active)).toEqual(IDS.map(() => maxFormatLevel));
+    for (const level of [FLOOR, FORMAT_LEVEL]) {
+      const { member, run } = await virtualCluster(testCluster, { maxFormatLevel: new FormatRange(FLOOR, level) });
+      expect(IDS.map((id) => member(id).status().formatLevel.active)).toEqual(IDS.map(() => level));
       await expect(run(member('n2').call.addThenThrow())).rejects.toThrow('out of stock');
       expect(await run(member('n1').query.count())).toBe(0);
     }
@@ -209,7 +206,7 @@ describe.each(IDS)('while the founder %s has not opened its log', (late) => {
     onTestFinished(() => delayed.mockRestore());
 
     const { run } = virtualTime(clock, []);
-    const cluster = await run(startCluster({ clock, log, members: IDS }));
+    const cluster = await run(startCluster({ ...UNHELD, clock, log, members: IDS }));
     await run(cluster.close());
     expect(new Set(levels)).toEqual(new Set([FORMAT_LEVEL]));
   });

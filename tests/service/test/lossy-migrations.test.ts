@@ -3,6 +3,7 @@
  * `core` has the rules, and `ordinary-mistakes.extended.ts` follows the printed remedy.
  */
 import { ManualClock } from '@dsys/core/driver';
+import { FormatRange } from '@dsys/core/service/internal';
 import { rehearseUpgrade } from '@dsys/raft/service-testing';
 import { expect, test } from 'vitest';
 import { handlersOf } from '../../../packages/core/src/replicated/definition.ts';
@@ -145,7 +146,7 @@ test.each([
 ])("the state %s a constant in a migration's result at format level %i", async (_, level, isShared) => {
   const plan = { name: 'free' };
   const restoreFloor = level === 6 ? serveAtLevel6() : null;
-  const s = await cluster({ maxFormatLevel: 7 });
+  const s = await cluster({ maxFormatLevel: new FormatRange(7) });
   await s.until(() => s.member('n1').status().formatLevel.active === level);
   const next = release((state) => ({ ...state, plan, same: plan }));
   await s.deploy(next);

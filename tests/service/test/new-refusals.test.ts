@@ -1,4 +1,6 @@
 /** A command that succeeded on 0.11.10 must not lose its writes because a ring or sketch now refuses its call. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
 import { serveAtLevel6 } from './old-level.ts';
@@ -72,7 +74,7 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     const { cluster, run, member } = await virtualCluster(testCluster, {
       ...UNCHECKED,
       ...MISSPELT,
-      maxFormatLevel: 7,
+      maxFormatLevel: new FormatRange(7),
     });
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
     await run(cluster.restart('n1'));

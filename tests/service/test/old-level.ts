@@ -12,9 +12,6 @@ import { LevelNegotiation } from '../../../packages/core/src/service/member/leve
 import { type Scenario, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
 
-/** The highest version of a request that release 0.12.0 decodes. */
-export const OLD_WIRE_VERSION = 7;
-
 /** Makes these members announce a lower level, and all others their own. */
 export function holdLevel(s: Scenario, ids: readonly string[], announced = 1, supported = FORMAT_LEVEL): void {
   s.faults.intercept = async ({ type, to }, deliver) => ({
@@ -35,7 +32,6 @@ export async function clusterAtLevel(protocol: Parameters<typeof scenario>[0], l
   }
 
   holdLevel(s, IDS, level);
-  for (const id of IDS) s.faults.maxWireVersions[id] = OLD_WIRE_VERSION;
   const starting = Object.fromEntries(IDS.map((id) => [id, s.startInBackground(id)]));
   await s.advance(20);
   await s.until(() => IDS.every((id) => s.replica(id)?.registry().members.length === IDS.length));

@@ -141,7 +141,7 @@ test('a replay that fails a check of level 5 only for its shared objects waits f
   await s.restartHeld({}, ['n3']);
   await s.advance(3_000);
   expect(s.health('n3').reasons).toMatchObject([{ code: 'excluded' }]);
-  expect(s.logs).toContainEqual(expect.stringMatching(/^waiting for format level 7.*"node":"n3"/));
+  expect(s.logs).toContainEqual(expect.stringMatching(/^waiting for format level 8.*"node":"n3"/));
   await s.upgrade();
   for (const id of IDS) expect(await s.run(s.member(id).query.count())).toBe(2);
 });

@@ -8,8 +8,6 @@ import { virtualTime } from './virtual-cluster.ts';
 
 type State = { items: unknown[] };
 
-const LEVEL_7 = { maxFormatLevel: 7 };
-
 function timed() {
   const clock = new ManualClock(1_000_000);
   return { clock, ...virtualTime(clock, []) };
@@ -70,21 +68,6 @@ describe('a strict test cluster', () => {
     await close();
   });
 
-  test('at format level 7, rejects a change through original() that a query or a failed command leaves behind', async () => {
-    const drop = ({ items }: State) => {
-      original(items).pop();
-      throw new RangeError('sold out');
-    };
-    const { run, db, close } = await strictCluster(
-      { drop },
-      { sorted: ({ items }) => original(items).sort() },
-      LEVEL_7,
-    );
-    await expect(run(db.query.sorted())).rejects.toThrow('the query "sorted" changed state.items[0]');
-    await expect(run(db.call.drop())).rejects.toThrow('"drop" changed state.items and then failed');
-    await expect(close()).rejects.toThrow('"sorted"');
-  });
-
   test('rejects a change through original() in a query, and a savepoint that does not undo a change', async () => {
     class Cell {
       n = 0;
@@ -111,34 +94,6 @@ describe('a strict test cluster', () => {
     );
     await expect(run(db.call.count())).rejects.toThrow('changed state.cell and then failed. A savepoint must undo');
     await expect(close()).rejects.toThrow('"sorted"');
-  });
-
-  test('at format level 7, names original() if a command compares its result by identity', async () => {
-    const remove = (state: State) => {
-      const [first] = original(state.items);
-      state.items = state.items.filter((item) => item !== first);
-    };
-    const { run, db, close } = await strictCluster({ remove, fill: ({ items }) => items.unshift({}) }, {}, LEVEL_7);
-    await run(db.call.fill());
-    await expect(run(db.call.remove())).rejects.toThrow(/differs in state.items.*original\(\).*IDs/);
-    await expect(close()).rejects.toThrow('"remove"');
-  });
-
-  test('at format level 7, rejects only a constant that is stored after original() without a copy', async () => {
-    const [defaults, frozen] = [{ tags: [] }, Object.freeze({ plan: 'free' })];
-    const adding = (record: (stored: unknown[]) => unknown) => (state: State) => {
-      state.items.push(record(original(state.items)));
-    };
-    const commands = {
-      plain: ({ items }: State) => items.push(defaults),
-      copied: adding((stored) => [structuredClone(defaults), frozen, stored[2]]),
-      shallow: adding(() => ({ ...defaults })),
-    };
-    const { run, db, close } = await strictCluster(commands, {}, LEVEL_7);
-    await run(db.call.plain());
-    await run(db.call.copied());
-    await expect(run(db.call.shallow())).rejects.toThrow(/constant in state.items\[4\].tags .*structuredClone/);
-    await expect(close()).rejects.toThrow('"shallow"');
   });
 
   test('warns once about a stored NaN', async () => {

@@ -1,6 +1,7 @@
 /** Temporal values in the arguments, results and states of every kind of service. */
 import { ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
+import { FormatRange } from '@dsys/core/service/internal';
 import * as pbft from '@dsys/pbft/service-testing';
 import { rehearseUpgrade, testCluster } from '@dsys/raft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
@@ -83,15 +84,14 @@ describe('a service', () => {
     for await (const state of db.subscribe.all()) return expectAllValues(state);
   });
 
-  test('can start with them, unless the level is held at 7', async () => {
+  test('can start with them', async () => {
     const definition = { state: { due: day(1) }, commands: { next: (s) => (s.due = s.due.add({ days: 1 })) } };
     await using cluster = await testCluster({ ...definition, log() {} });
     expect(String(await cluster.member('n2').call.next())).toBe('2030-01-02');
-    await expect(testCluster({ ...definition, ...one, maxFormatLevel: 7 })).rejects.toThrow(RAISE);
   });
 
   test('refuses them at level 7, and logs no such argument', async () => {
-    await using cluster = await testCluster({ ...calendar, ...one, maxFormatLevel: 7 });
+    await using cluster = await testCluster({ ...calendar, ...one, maxFormatLevel: new FormatRange(7) });
     const [db, client] = [cluster.member('n1'), await cluster.connect()];
     const notApplied = (text: string) => ({ name: 'NotApplied', message: expect.stringContaining(text) });
 
@@ -103,7 +103,8 @@ describe('a service', () => {
     await expect(db.call.today()).rejects.toThrow(`result cannot be serialized, ${OLD_TEXT}`);
   });
 
-  test.each([7, 8])('uses a registered type at level %i', async (maxFormatLevel) => {
+  test.each([7, 8])('uses a registered type at level %i', async (level) => {
+    const maxFormatLevel = new FormatRange(level);
     const date = {
       is: (value: object) => value instanceof Temporal.PlainDate,
       toBytes: (value) => Uint8Array.of(value.day),
@@ -184,7 +185,7 @@ describe('shards', () => {
     await using cluster = await testShardedCluster(sharded, {
       shards: 1,
       members: ['n1'],
-      maxFormatLevel: 7,
+      maxFormatLevel: new FormatRange(7),
       log() {},
     });
     const db = await cluster.connect();
@@ -193,12 +194,11 @@ describe('shards', () => {
     await expect(db.import([[['a', { due: day(1) }]]])).rejects.toThrow(OLD_TEXT);
   });
 
-  test('can have them in the initial value, unless the level is held at 7', async () => {
+  test('can have them in the initial value', async () => {
     const due = defineSharded({ initial: () => ({ due: day(1) }), commands: { get: ([value]) => value.due } });
     const options = { shards: 1, members: ['n1'], log() {} };
     await using cluster = await testShardedCluster(due, options);
     expect(String(await (await cluster.connect()).at('a').get())).toBe('2030-01-01');
-    await expect(testShardedCluster(due, { ...options, maxFormatLevel: 7 })).rejects.toThrow(RAISE);
   });
 });
 
@@ -215,17 +215,16 @@ describe('PBFT', () => {
   });
 
   test('refuses them at version 5', async () => {
-    await using cluster = await pbft.testCluster({ ...options, maxFormatVersion: 5 });
+    await using cluster = await pbft.testCluster({ ...options, maxFormatVersion: new FormatRange(5) });
     const db = await cluster.connect();
     await expect(db.call.put([day(1)])).rejects.toThrow('Below format version 6, they also refuse Temporal values.');
     await expect(db.call.create()).rejects.toThrow(`state.list[0] cannot be stored, ${OLD_TEXT}`);
     await expect(db.call.today()).rejects.toThrow(`result cannot be serialized, ${OLD_TEXT}`);
   });
 
-  test('can start with them, unless the version is held at 5', async () => {
+  test('can start with them', async () => {
     const due = { ...options, state: { ...initial(), list: [day(1)] } };
     await using cluster = await pbft.testCluster(due);
     expect((await (await cluster.connect()).query.all()).list.map(String)).toEqual(['2030-01-01']);
-    await expect(async () => pbft.testCluster({ ...due, maxFormatVersion: 5 })).rejects.toThrow('at least 6');
   });
 });

@@ -1,4 +1,6 @@
 /** Members can run in different time zones, so a command must name the one in which it reads `Temporal.Now`. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -29,7 +31,7 @@ describe.each(PROTOCOLS)('Temporal.Now on %s', (_, testCluster) => {
   });
 
   test('uses the time zone of the process in a query, and in a command at format level 7', async () => {
-    await using cluster = await testCluster({ ...stamps, members: ['n1'], maxFormatLevel: 7 });
+    await using cluster = await testCluster({ ...stamps, members: ['n1'], maxFormatLevel: new FormatRange(7) });
     const db = cluster.member('n1');
     const zone = Temporal.Now.timeZoneId();
     expect(await db.call.stamp('timeZoneId')).toBe(zone);
@@ -53,6 +55,6 @@ test('a command on PBFT cannot read the time zone from format version 6', async 
   await using current = await pbft.testCluster({ ...stamps, accept: () => true });
   await expect((await current.connect()).call.stamp('timeZoneId')).rejects.toThrow(REFUSAL);
 
-  await using held = await pbft.testCluster({ ...stamps, accept: () => true, maxFormatVersion: 5 });
+  await using held = await pbft.testCluster({ ...stamps, accept: () => true, maxFormatVersion: new FormatRange(5) });
   expect(await (await held.connect()).call.stamp('timeZoneId')).toBe(Temporal.Now.timeZoneId());
 });

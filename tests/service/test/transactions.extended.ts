@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { ManualClock } from '@dsys/core/driver';
 import { defineService } from '@dsys/core/service';
+import { FormatRange } from '@dsys/core/service/internal';
 import * as paxos from '@dsys/paxos/service-testing';
 import * as pbft from '@dsys/pbft/service-testing';
 import * as raft from '@dsys/raft/service-testing';
@@ -38,10 +39,10 @@ describe.each(['Raft', 'Multi-Paxos'])('on %s, a failed command changes no insta
   test('from the rise of the level, and after a replay, a snapshot, an empty disk, a repair and a migration', async () => {
     const { cluster, db, ids, run, advance, expectRetryToWork } = await start(protocol, {
       checkIntervalMs: 200,
-      maxFormatLevel: 7,
+      maxFormatLevel: new FormatRange(7),
     });
     await expect(run(db.call.pay('old', 30))).rejects.toThrow('overdrawn');
-    for (const id of ids) await run(cluster.restart(id, { maxFormatLevel: 8 }));
+    for (const id of ids) await run(cluster.restart(id, { maxFormatLevel: new FormatRange(7, 8) }));
     await advance(5_000);
     await expectRetryToWork('a', ['old']);
 
@@ -66,7 +67,7 @@ describe.each(['Raft', 'Multi-Paxos'])('on %s, a failed command changes no insta
 test('on PBFT, a failed command changes no instance from the rise of the version, and after a replay', async () => {
   const { cluster, db, ids, run, advance, expectRetryToWork } = await start('PBFT', {
     accept: () => true,
-    maxFormatVersion: 5,
+    maxFormatVersion: new FormatRange(5),
   });
   await expect(run(db.call.pay('old', 30))).rejects.toThrow('overdrawn');
   for (const id of ids.toReversed()) await run(cluster.restart(id, { maxFormatVersion: 6 }));
@@ -87,8 +88,9 @@ describe('in a heap of 96 MiB', () => {
 
   test.each([7, 8])('a command at level %i changes 50,000 small sets', { timeout: 300_000 }, async (level) => {
     const output = await outputOf(`
+      import { FormatRange } from '@dsys/core/service/internal';
       import { testCluster } from '@dsys/raft/service-testing';
-      const cluster = await testCluster({ members: ['n1'], maxFormatLevel: ${level}, timeoutMs: 300_000, log() {}, state: [], commands: {
+      const cluster = await testCluster({ members: ['n1'], maxFormatLevel: new FormatRange(${level}), timeoutMs: 300_000, log() {}, state: [], commands: {
         add(sets) { for (let i = 0; i < 2_000; i++) sets.push(new Set([0])); },
         remove: (sets) => sets.filter((set) => set.delete(0)).length,
       } });

@@ -1,6 +1,7 @@
 /** A member runs a command's first calls twice before it logs them, and refuses one whose runs write different values. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { BloomFilter } from '@dsys/bloom';
+import { FormatRange } from '@dsys/core/service/internal';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, test } from 'vitest';
 import { INTERNAL } from '../../../packages/core/src/service/client/calls.ts';
@@ -267,7 +268,7 @@ describe('the trials of a command', () => {
 
 describe('there is no trial', () => {
   test('at format level 7', async () => {
-    expect(await (await counted(undefined, { maxFormatLevel: 7 })).runsOf()).toBe(1);
+    expect(await (await counted(undefined, { maxFormatLevel: new FormatRange(7) })).runsOf()).toBe(1);
   });
 
   test('of an internal call', async () => {

@@ -1,8 +1,11 @@
 /**
  * Requests and replies: `version │ kind │ fields`. Version 2 adds `level`, `describe`, `introduce` and `view`, and a
  * cluster ID in `submit` and `query`. Version 3 adds `poll` and `polled`, version 4 `limits`, version 5 `prefixes`,
- * version 6 `repair`, version 7 `largeIncarnations`, and version 8 `foundersLevel`. A request has the lowest version that
- * can express it, and its reply has the same. A release refuses a later version with `bad-request`.
+ * version 6 `repair`, and version 8 `foundersLevel`. A request has the lowest version that can express it, and its reply
+ * has the same. A release refuses a later version with `bad-request`.
+ *
+ * Kind 90 and version 7 are reserved, because release 0.12.0 sends them, and a caller's own transport has no handshake that
+ * would refuse it.
  */
 import * as f from '@dsys/codec/schema';
 import { MAX_ID_BYTES, type NodeId } from '@dsys/transport';
@@ -83,8 +86,6 @@ export type RequestBody =
   | { readonly type: 'prefixes' }
   /** Asks whether a repair waits for the sender. */
   | { readonly type: 'repair'; readonly id: NodeId }
-  /** A member of 0.12.0 sends it to each peer, and takes a refusal for a release that is too old. */
-  | { readonly type: 'largeIncarnations' }
   | Introduction
   | { readonly type: 'ping' }
   | { readonly type: 'describe' }
@@ -165,7 +166,6 @@ export type ServiceReply =
   | RingReply
   | { readonly type: 'prefixes'; readonly added: readonly AddedPrefix[] }
   | { readonly type: 'repair'; readonly isAwaited: boolean }
-  | { readonly type: 'largeIncarnations'; readonly hasStarted: boolean }
   | LevelReply
   | FoundersLevelReply
   | ViewReply
@@ -229,7 +229,6 @@ const REQUESTS = f.kinds<ServiceRequest>('request', {
   limits: { kind: 40, since: 4, fields: TARGET },
   prefixes: { kind: 70, since: 5, fields: TARGET },
   repair: { kind: 80, since: 6, fields: { ...TARGET, id: NAME } },
-  largeIncarnations: { kind: 90, since: 7, fields: TARGET },
   foundersLevel: { kind: 100, since: 8, fields: TARGET },
 });
 
@@ -268,7 +267,6 @@ const REPLIES = f.kinds<ServiceReply>('reply', {
   limits: { kind: 40, since: 4, fields: { maxBatchBytes: f.varint } },
   prefixes: { kind: 70, since: 5, fields: { added: f.list(ADDED_PREFIX, { maxCount: 64, minItemBytes: 3 }) } },
   repair: { kind: 80, since: 6, fields: { isAwaited: f.bool } },
-  largeIncarnations: { kind: 90, since: 7, fields: { hasStarted: f.bool } },
   foundersLevel: {
     kind: 100,
     since: 8,
@@ -280,7 +278,6 @@ const inVersion = <T>(message: T, version: number): T => ({ ...message, version 
 
 function lowestVersionOf(request: ServiceRequest): number {
   if (request.type === 'foundersLevel') return 8;
-  if (request.type === 'largeIncarnations') return 7;
   if (request.type === 'repair') return 6;
   if (request.type === 'prefixes') return 5;
   if (request.type === 'limits') return 4;

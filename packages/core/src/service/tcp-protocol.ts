@@ -3,4 +3,4 @@
  * and `min` that of the oldest release with which it can share a cluster. The handshake refuses an older peer with
  * `no-common-protocol`. `docs/releasing.md` says when to raise them.
  */
-export const PEER_PROTOCOL = { min: 2, max: 3 } as const;
+export const PEER_PROTOCOL = { min: 3, max: 4 } as const;

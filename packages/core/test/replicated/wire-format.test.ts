@@ -29,7 +29,6 @@ test.each<[string, RequestBody]>([
   ['02140473686f70026e31', { type: 'level' }],
   ['04280473686f70026e31', { type: 'limits' }],
   ['05460473686f70026e31', { type: 'prefixes' }],
-  ['075a0473686f70026e31', { type: 'largeIncarnations' }],
   ['08640473686f70026e31', { type: 'foundersLevel' }],
 ])('the request %s is read and written unchanged', (hex, body) => {
   const request = { ...body, cluster: 'shop', to: 'n1' };
@@ -48,7 +47,6 @@ test.each<[string, number, ServiceReply]>([
   ['021401640201', 2, { type: 'level', diskId: 'd', supported: 2, announced: 1 }],
   ['0428808004', 4, { type: 'limits', maxBatchBytes: 65_536 }],
   ['05460102612f0373657403', 5, { type: 'prefixes', added: [{ prefix: 'a/', rule: 'set', n: 3 }] }],
-  ['075a01', 7, { type: 'largeIncarnations', hasStarted: true }],
   ['086401640902633108', 8, { type: 'foundersLevel', diskId: 'd', maxLevel: 9, clusterId: 'c1', recordedLevel: 8 }],
 ])('the reply %s of version %i is read and written unchanged', (hex, version, reply) => {
   expect(decodeReply(Uint8Array.fromHex(hex))).toMatchObject(reply);
@@ -61,3 +59,8 @@ test.each(['01040473686f70026e3101070108d00f', '01050473686f70026e31010901d00f']
     expect(() => decodeRequest(Uint8Array.fromHex(hex))).toThrow('kind');
   },
 );
+
+test('kind 90 is reserved, so its request and its reply are refused', () => {
+  expect(() => decodeRequest(bytesOf('075a0473686f70026e31'))).toThrow('kind');
+  expect(() => decodeReply(bytesOf('075a01'))).toThrow('kind');
+});

@@ -4,7 +4,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { PEER_PROTOCOL } from '../../src/service/tcp-protocol.ts';
 
 /** Release `RELEASES[i]` has the number `i + 1`. Number 1 also stands for all earlier releases. Only append to this list. */
-const RELEASES = ['0.11.10', '0.12.0', '0.13.0'];
+const RELEASES = ['0.11.10', '0.12.0', '0.13.0', '0.14.0'];
 
 const seriesOf = (release: string) => release.slice(0, release.lastIndexOf('.'));
 

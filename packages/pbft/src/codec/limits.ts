@@ -17,6 +17,8 @@ export const TRANSACTIONS_VERSION = 5;
 export const FULL_UNDO_VERSION = 6;
 /** From this version on, a service's log has a `serviceVersion` record. */
 export const RECORDED_VERSION = 6;
+/** The version that a new service needs for its first call. Every member must consent to it. */
+export const MIN_SERVICE_VERSION = 6;
 /** The highest format version of a service. */
 export const SERVICE_VERSION = 6;
 export const MAX_BUNDLE_REQUESTS = 64;

@@ -1,9 +1,9 @@
 /**
- * Keeps a new cluster from running a call before its commands are transactions. Its log starts at format version 3, and
+ * Keeps a new cluster from running a call by older rules. Its log starts at format version 3, and
  * the upgrade needs the consent of every member.
  *
- * Guarantee: a member submits no client's request until the cluster has version 5, or this member's own lower maximum.
- * A peer's lower consent does not end the wait, because that peer may be Byzantine.
+ * Guarantee: a member submits no client's request until the cluster has `MIN_SERVICE_VERSION`. A peer's lower consent
+ * does not end the wait, because that peer may be Byzantine.
  *
  * A cluster that has served a call never waits, because it must keep serving with f members away. A quorum has prepared
  * that call, so f + 1 honest members find it in their log or their snapshot, also after a restart.
@@ -14,7 +14,6 @@
 import type { Clock, Log } from '@dsys/core/driver';
 import type { HealthIssue } from '@dsys/core/service';
 import { newClusterReason } from '../clients/wire-format.ts';
-import { TRANSACTIONS_VERSION } from '../codec/limits.ts';
 import type { Rejection } from '../driver/client-server.ts';
 import type { PbftNode } from '../driver/pbft-node.ts';
 import { type FormatUpgrader, UPGRADE_PENDING } from './format-upgrader.ts';
@@ -27,13 +26,12 @@ interface Parts {
   readonly upgrader: Pick<FormatUpgrader, 'obstacleTo' | 'retrySoon'>;
   readonly clock: Clock;
   readonly log: Log;
-  /** The highest version to which this member consents. */
-  readonly maxVersion: number;
+  /** The version that the first call needs. */
+  readonly requiredVersion: number;
 }
 
 export class FirstCallGate {
   private readonly parts: Parts;
-  private readonly requiredVersion: number;
   private hasOpened = false;
   private hasLogged = false;
   private lastRequestAt = -Infinity;
@@ -41,14 +39,13 @@ export class FirstCallGate {
 
   constructor(parts: Parts) {
     this.parts = parts;
-    this.requiredVersion = Math.min(TRANSACTIONS_VERSION, parts.maxVersion);
   }
 
   /** Returns the answer to a client's request that must not be submitted yet, or null if it may be. */
   rejectionOf(isProbe: boolean): Rejection | null {
     if (this.isOpen()) return null;
 
-    const { node, upgrader, clock, log } = this.parts;
+    const { node, upgrader, clock, log, requiredVersion } = this.parts;
     upgrader.retrySoon();
 
     // The initial members can start hours apart, so the grace period starts with a client's first request.
@@ -56,7 +53,7 @@ export class FirstCallGate {
     if (now - this.lastRequestAt > GRACE_MS) this.graceEndsAt = now + GRACE_MS;
     this.lastRequestAt = now;
 
-    const obstacle = upgrader.obstacleTo(this.requiredVersion);
+    const obstacle = upgrader.obstacleTo(requiredVersion);
     const detail = this.describe(obstacle);
     const isRefused = isProbe && obstacle !== null && now >= this.graceEndsAt;
     if (isRefused && !this.hasLogged) {
@@ -69,19 +66,20 @@ export class FirstCallGate {
   /** Returns the reason why this member is not ready, if it is waiting. */
   reasons(): HealthIssue[] {
     if (this.isOpen()) return [];
-    const detail = this.describe(this.parts.upgrader.obstacleTo(this.requiredVersion));
+    const { upgrader, requiredVersion } = this.parts;
+    const detail = this.describe(upgrader.obstacleTo(requiredVersion));
     return [{ code: UPGRADE_PENDING, detail: `${detail}.` }];
   }
 
   /** The result is kept, because a checkpoint removes a query from the log, and its snapshot has no trace of it. */
   private isOpen(): boolean {
-    const { node } = this.parts;
-    this.hasOpened ||= node.formatVersion >= this.requiredVersion || node.hasCalls;
+    const { node, requiredVersion } = this.parts;
+    this.hasOpened ||= node.formatVersion >= requiredVersion || node.hasCalls;
     return this.hasOpened;
   }
 
   private describe(obstacle: string | null): string {
     const cause = obstacle ?? 'the upgrade is being ordered';
-    return `The first call needs format version ${this.requiredVersion}, but ${cause}`;
+    return `The first call needs format version ${this.parts.requiredVersion}, but ${cause}`;
   }
 }

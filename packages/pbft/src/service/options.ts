@@ -4,12 +4,12 @@ import { checkInteger } from '@dsys/codec/schema';
 import type { Log } from '@dsys/core/driver';
 import {
   DEFINITION_NAMES,
+  FormatRange,
   type Handlers,
-  holdsTemporal,
   logOf,
   type UncheckedDefinition,
 } from '@dsys/core/service/internal';
-import { FIRST_SERVICE_VERSION, FULL_UNDO_VERSION, SERVICE_VERSION } from '../codec/limits.ts';
+import { MIN_SERVICE_VERSION, SERVICE_VERSION } from '../codec/limits.ts';
 import { pbftHandlersOf } from './replicated/definition.ts';
 import type { PbftMemberOptions } from './types.ts';
 
@@ -32,27 +32,31 @@ const NODE_OPTION_NAMES = {
   threads: true,
 } as const;
 
-export interface MemberSettings
-  extends Required<Pick<PbftMemberOptions, 'accept' | 'maxFormatVersion' | 'nodeOptions'>> {
+export interface MemberSettings extends Required<Pick<PbftMemberOptions, 'accept' | 'nodeOptions'>> {
   readonly handlers: Handlers;
+  readonly formatVersions: FormatRange;
   readonly log: Log;
   readonly metrics: PbftMemberOptions['metrics'];
 }
 
 export function memberSettingsOf(options: PbftMemberOptions & UncheckedDefinition): MemberSettings {
-  const { accept, nodeOptions = {}, metrics, maxFormatVersion = SERVICE_VERSION } = options;
+  const { accept, nodeOptions = {}, metrics } = options;
   const handlers = pbftHandlersOf(options);
   if (Object.prototype.toString.call(accept) !== '[object Function]') {
     throw wrongType('accept', 'a synchronous function (caller, name, args) that returns true for a valid call', accept);
   }
   resolveOptions('nodeOptions', nodeOptions, NODE_OPTION_NAMES);
-  checkInteger('maxFormatVersion', maxFormatVersion, FIRST_SERVICE_VERSION, SERVICE_VERSION);
-  if (maxFormatVersion < FULL_UNDO_VERSION && holdsTemporal(handlers.initialState, handlers.types)) {
-    throw outOfRange(
-      'maxFormatVersion',
-      `at least ${FULL_UNDO_VERSION} if state has Temporal values`,
-      maxFormatVersion,
-    );
+  const formatVersions = formatVersionsOf(options.maxFormatVersion);
+  return { handlers, accept, formatVersions, nodeOptions, metrics, log: logOf(options.log) };
+}
+
+function formatVersionsOf(given: number | FormatRange = SERVICE_VERSION): FormatRange {
+  if (given instanceof FormatRange) return given;
+
+  if (Number.isInteger(given) && given < MIN_SERVICE_VERSION) {
+    const range = `at least ${MIN_SERVICE_VERSION} (remove the option, and the cluster rises to that version once no member sets a lower one)`;
+    throw outOfRange('maxFormatVersion', range, given);
   }
-  return { handlers, accept, maxFormatVersion, nodeOptions, metrics, log: logOf(options.log) };
+  checkInteger('maxFormatVersion', given, MIN_SERVICE_VERSION, SERVICE_VERSION);
+  return new FormatRange(MIN_SERVICE_VERSION, given);
 }

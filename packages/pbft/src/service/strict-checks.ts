@@ -1,7 +1,6 @@
 /**
  * The `strict` option of `testCluster`. In addition to the checks of the other protocols, it runs each command on copies
  * of the state, in two time zones and locales. The state and the result must have the same bytes, because checkpoints cover both.
- * Below format version 4, they also cover error messages and the results of queries.
  */
 import type { CommandContext } from '@dsys/core/service';
 import {
@@ -15,7 +14,7 @@ import {
   repeatCommand,
   StrictChecks,
 } from '@dsys/core/service/internal';
-import { UPGRADE_VERSION } from '../codec/limits.ts';
+import { SERVICE_VERSION } from '../codec/limits.ts';
 import { withOtherLocale } from './other-locale.ts';
 import { signedFormOf } from './replicated/signed-results.ts';
 
@@ -30,36 +29,35 @@ interface Invocation {
 }
 
 export class PbftStrictChecks extends StrictChecks {
-  /** Returns the same definition with checked functions, for a member at this format version. */
-  checkedAt(version: number, handlers: Handlers): Handlers {
+  /** Returns the same definition with checked functions. */
+  checkedInTwoLocales(handlers: Handlers): Handlers {
     const checked = this.checked(handlers);
 
     const wrap = (kind: 'commands' | 'queries') =>
       mapFunctions(checked[kind], (checkedHandler, name, _, signature) => {
         const subject = `the ${kind === 'commands' ? 'command' : 'query'} "${name}"`;
         const handler = handlers[kind].get(name)![0]!.get(signature)!;
-        const isSigned = kind === 'commands' || version < UPGRADE_VERSION;
 
         const check = (invocation: Invocation): void => {
-          const inOwnLocale = runOnCopy(handlers, invocation, version);
+          const inOwnLocale = runOnCopy(handlers, invocation);
           if (inOwnLocale.emptyField !== null) {
             this.fail(
               `${subject} read this.${inOwnLocale.emptyField}, which is undefined on PBFT. Pass the value as an argument.`,
             );
           }
 
-          if (!isSigned) return;
+          if (kind === 'queries') return;
 
-          const { value: inOtherLocale, used } = withOtherLocale(() => runOnCopy(handlers, invocation, version));
+          const { value: inOtherLocale, used } = withOtherLocale(() => runOnCopy(handlers, invocation));
           const part = (['state', 'result'] as const).find(
             (each) => !areEqualBytes(inOwnLocale[each], inOtherLocale[each]),
           );
 
           // The shared checks explain a command that differs for another reason.
-          if (part === undefined || (used === null && kind === 'commands')) return;
+          if (part === undefined || used === null) return;
 
           this.fail(
-            `the ${part} of ${subject} depends on ${used ?? 'more than the state and the arguments'}, so it can differ between members and halt the service. Use the UTC methods of Date, and format values in the client.`,
+            `the ${part} of ${subject} depends on ${used}, so it can differ between members and halt the service. Use the UTC methods of Date, and format values in the client.`,
           );
         };
 
@@ -74,7 +72,7 @@ export class PbftStrictChecks extends StrictChecks {
 }
 
 /** Returns the bytes that a call would add to a checkpoint, and an empty field that it has read. */
-function runOnCopy(handlers: Handlers, { handler, context, state, args }: Invocation, version: number) {
+function runOnCopy(handlers: Handlers, { handler, context, state, args }: Invocation) {
   const runner = new CommandRunner(handlers, Number.POSITIVE_INFINITY);
   const copyOf = <T>(value: T): T => decodeValue(encodeValue(value, 'state', true, runner.format), runner.format) as T;
   const [stateCopy, argsCopy] = [copyOf(state), copyOf(args)];
@@ -83,5 +81,5 @@ function runOnCopy(handlers: Handlers, { handler, context, state, args }: Invoca
   let emptyField = null as string | null;
   for (const field of EMPTY_FIELDS) Object.defineProperty(contextCopy, field, { get: () => void (emptyField = field) });
   const result = repeatCommand(() => runner.resultOf(() => handler.call(contextCopy, stateCopy, ...argsCopy), false));
-  return { result: signedFormOf(result, version), state: runner.resultOf(() => stateCopy, false), emptyField };
+  return { result: signedFormOf(result, SERVICE_VERSION), state: runner.resultOf(() => stateCopy, false), emptyField };
 }

@@ -49,7 +49,7 @@ export function memberHealth(
 
 const divergenceHint = ({ formatVersion }: PbftNode): string =>
   formatVersion < UPGRADE_VERSION
-    ? 'Snapshots include the results and error messages of commands and queries, so use the same Node.js version, time zone and locale, or correct the code. Then upgrade all members, and remove the maxFormatVersion option.'
+    ? 'Snapshots include the results and error messages of commands and queries, so use the same Node.js version, time zone and locale, or correct the code. Then upgrade all members.'
     : 'Snapshots include the results of commands, which must not depend on the Node.js version, time zone or locale.';
 
 /** Refusals are logged too, at level `debug`, because a client gets no message on which the members disagree. */

@@ -9,13 +9,9 @@ export interface PbftMemberOptions extends Pick<MemberOptions, 'log' | 'metrics'
   /** The check of every call's client and arguments. */
   readonly accept: Accept;
   /**
-   * The highest format version to which this member consents, from 3 to 6. The cluster switches once all members consent,
-   * and cannot switch back. From version 4 on, query results and error messages may differ between members. At version 3,
-   * such a difference halts the service. From version 5 on, a command that fails changes nothing. Set it to 5 to keep a
-   * rollback to release 0.12.0 possible.
-   *
-   * In a cluster that has served no call, this member accepts none before version 5, or before this version if it is
-   * lower. To hold a new cluster below 5, set it on every member.
+   * The highest format version to which this member consents. The cluster switches once all members consent, and cannot
+   * switch back. The only valid value is 6. Set it to keep a rollback possible when you upgrade to a release that adds a
+   * version.
    *
    * @defaultValue 6
    */

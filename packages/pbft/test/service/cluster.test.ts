@@ -1,3 +1,4 @@
+import { FormatRange } from '@dsys/core/service/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
 import { defineService } from '../../src/service/replicated/definition.ts';
@@ -106,7 +107,7 @@ test('a burst beyond maxQueuedBytes is refused, and exactly the other calls are 
 });
 
 test('health names a state that cannot be serialized', async () => {
-  const { cluster, run, db } = await start({ maxFormatVersion: 4, checkpointSlots: 3 });
+  const { cluster, run, db } = await start({ maxFormatVersion: new FormatRange(4), checkpointSlots: 3 });
   expect(cluster.member('n1').health().ready).toBe(true);
   await run(db.call.book(5));
   const reasons = [{ code: 'state-not-serializable', detail: expect.stringContaining('state.seats[0]') }];

@@ -1,4 +1,6 @@
 /** Honest members whose runtimes give different query results and error texts. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
 import { defineService } from '../../src/service/replicated/definition.ts';
@@ -65,10 +67,10 @@ test.each([
 ])('health explains an upgrade that fails despite all consents: $problem', async ({ requestBytes, problem }) => {
   let isLost = false;
   const intercept = (_: unknown, deliver: () => void) => void (isLost || deliver());
-  const { cluster, db, run, pass } = await start([], { maxFormatVersion: 3, requestBytes, intercept });
+  const { cluster, db, run, pass } = await start([], { maxFormatVersion: new FormatRange(3), requestBytes, intercept });
   await run(db.call.add());
   isLost = true;
-  for (const id of MEMBERS) await run(cluster.restart(id, { maxFormatVersion: 4 }));
+  for (const id of MEMBERS) await run(cluster.restart(id, { maxFormatVersion: new FormatRange(4) }));
   await pass(5_200);
   const warning = { code: 'format-upgrade-pending', detail: expect.stringContaining(problem) };
   expect(cluster.member('n4').health().warnings).toContainEqual(warning);
@@ -88,17 +90,17 @@ test('a command whose result differs runs once, and its error and health name th
 });
 
 test('a cluster upgrades only once every member consents, and health names the missing one', async () => {
-  const { cluster, db, run, pass } = await start([], { maxFormatVersion: 3 });
+  const { cluster, db, run, pass } = await start([], { maxFormatVersion: new FormatRange(3) });
   await run(db.call.add());
   const versions = () => MEMBERS.map((id) => cluster.member(id).formatVersion);
-  for (const id of MEMBERS.slice(0, 3)) await run(cluster.restart(id, { maxFormatVersion: 4 }));
+  for (const id of MEMBERS.slice(0, 3)) await run(cluster.restart(id, { maxFormatVersion: new FormatRange(4) }));
   await pass(1_000);
   expect(versions()).toEqual([3, 3, 3, 3]);
   const warning = { code: 'format-upgrade-pending', detail: expect.stringContaining('consent of n4.') };
   expect(cluster.member('n1').health().warnings).toEqual([warning]);
-  await run(cluster.restart('n4', { maxFormatVersion: 4 }));
+  await run(cluster.restart('n4', { maxFormatVersion: new FormatRange(4) }));
   expect(cluster.member('n1').health().warnings).toEqual([]);
-  await run(cluster.restart('n2', { maxFormatVersion: 3 }));
+  await run(cluster.restart('n2', { maxFormatVersion: new FormatRange(3) }));
   await pass(1_000);
   expect(versions()).toEqual([4, 4, 4, 4]);
   await expect(run(cluster.restart('n2', { maxFormatVersion: 7 }))).rejects.toThrow('maxFormatVersion');
@@ -108,7 +110,7 @@ test.each([3, 4])(
   'at version %i, 40 concurrent results of 200 kB all arrive',
   { tags: 'extended' },
   async (version) => {
-    const { db, run } = await start([], { maxFormatVersion: version, checkpointSlots: 128 });
+    const { db, run } = await start([], { maxFormatVersion: new FormatRange(version), checkpointSlots: 128 });
     await run(db.call.add());
     for (const fetch of [db.query.document, db.call.render, db.call.render]) {
       const results = await run(Promise.all(Array.from({ length: 40 }, () => fetch(200_000))));

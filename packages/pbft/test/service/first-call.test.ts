@@ -1,5 +1,6 @@
-/** A new cluster runs no call before commands are transactions. One that has served a call never waits. */
+/** A new cluster runs no call below format version 6. One that has served a call never waits. */
 import { NotApplied, OutcomeUnknown } from '@dsys/core/service';
+import { FormatRange } from '@dsys/core/service/internal';
 import { memoryNetwork, requestReply } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -37,7 +38,9 @@ function newCluster(limits: Partial<PbftCluster> = {}) {
   const warnings: string[] = [];
   onTestFinished(() => crash([...members.keys()]));
 
-  async function start(ids: readonly string[], maxFormatVersion = 6): Promise<void> {
+  /** @param heldVersion - Makes the members act like those of an older release, which serve at this version. */
+  async function start(ids: readonly string[], heldVersion?: number): Promise<void> {
+    const maxFormatVersion = heldVersion && new FormatRange(heldVersion);
     for (const id of ids) {
       const [transport, storage] = [peers.join(id), openMemory(disks.get(id))];
       const log = (level: string, message: string) => void (level === 'warn' && warnings.push(`${id}: ${message}`));
@@ -81,7 +84,7 @@ function newCluster(limits: Partial<PbftCluster> = {}) {
 }
 
 describe.each(MEMBERS)('without the founder %s', (absent) => {
-  const named = expect.stringContaining(`needs format version 5, but it lacks the consent of ${absent}.`);
+  const named = expect.stringContaining(`needs format version 6, but it lacks the consent of ${absent}.`);
 
   test('calls are not applied and health names it, and once it starts, a failed command changes nothing', async () => {
     const { start, connect, run, members, versions } = newCluster();
@@ -128,16 +131,18 @@ describe.each(MEMBERS)('without the founder %s', (absent) => {
   });
 
   test.each([
-    ['its log', 128],
-    ['a snapshot', 1],
-  ])('a restarted cluster at version 3 serves if its only call is in %s', async (_, checkpointSlots) => {
+    [3, 'its log', 128],
+    [3, 'a snapshot', 1],
+    [5, 'its log', 128],
+    [5, 'a snapshot', 1],
+  ])('a restarted cluster at version %i serves if its only call is in %s', async (version, _, checkpointSlots) => {
     const { start, crash, connect, run, members, versions } = newCluster({ checkpointSlots });
-    await start(MEMBERS, 3);
+    await start(MEMBERS, version);
     await run(connect().call.add());
     await crash(MEMBERS);
 
     await start(allBut(absent));
-    expect([await run(connect('c2').call.add()), versions()]).toEqual([2, [3, 3, 3]]);
+    expect([await run(connect('c2').call.add()), versions()]).toEqual([2, [version, version, version]]);
     for (const member of members.values()) {
       expect(member.health()).toMatchObject({ ready: true, warnings: [{ code: 'format-upgrade-pending' }] });
     }
@@ -186,33 +191,13 @@ test('the first call does not wait out the backoff of the upgrade', async () => 
   expect(versions()).toEqual([6, 6, 6, 6]);
 });
 
-test('a founder that allows only version 5 holds the cluster there, and calls are served', async () => {
-  const { start, connect, run, versions } = newCluster();
-  await start(allBut('n2'));
-  await start(['n2'], 5);
-  expect([await run(connect().call.add()), versions()]).toEqual([1, [5, 5, 5, 5]]);
-});
-
-test.each([3, 4])('one founder that allows only version %i does not end the wait of the others', async (version) => {
+test.each([3, 4, 5])('one founder that allows only version %i does not end the wait of the others', async (version) => {
   const { start, connect, run, members } = newCluster();
   await start(['n1'], version);
   await start(allBut('n1'));
   const call = run(connect().with({ timeoutMs: 3_000 }).call.addAndThrow());
   await expect(call).rejects.toThrow(/n2, n3, n4: .* lacks the consent of n1\./);
   expect(Array.from(members.values(), (member) => member.health().ready)).toEqual([true, false, false, false]);
-});
-
-test('members that allow only version 4 wait for version 4, and members that allow only 3 do not wait', async () => {
-  const held = newCluster();
-  await held.start(allBut('n4'), 4);
-  const db = held.connect();
-  await expect(held.run(db.with({ timeoutMs: 500 }).call.add())).rejects.toThrow('needs format version 4');
-  await held.start(['n4'], 4);
-  expect([await held.run(db.call.add()), held.versions()]).toEqual([1, [4, 4, 4, 4]]);
-
-  const lowest = newCluster();
-  await lowest.start(allBut('n4'), 3);
-  expect(await lowest.run(lowest.connect().call.add())).toBe(1);
 });
 
 test('a probe is deferred for the grace period and then refused, but a signed call is never refused', async () => {

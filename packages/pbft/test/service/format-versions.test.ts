@@ -1,4 +1,6 @@
 /** The rules of each format version, and the rise from one to the next. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { MEMBERS } from '../../sim/service/deployment.ts';
 import { testCluster } from '../../src/entry-points/service-testing.ts';
@@ -22,9 +24,15 @@ test.each([
   [6, 0],
 ])(
   'at version %i, a failed command leaves the count %i, also after a state transfer and a restart',
-  async (maxFormatVersion, step) => {
+  async (version, step) => {
     const { clock, run, pass } = virtualTime(200);
-    const options = { ...counter, accept: () => true, clock, maxFormatVersion, checkpointSlots: 2 };
+    const options = {
+      ...counter,
+      accept: () => true,
+      clock,
+      maxFormatVersion: new FormatRange(version),
+      checkpointSlots: 2,
+    };
     const cluster = await run(testCluster(options));
     onTestFinished(() => run(cluster.close()));
     const db = await cluster.connect();
@@ -41,25 +49,29 @@ test.each([
 
 test('a cluster at version 4 rises once the last member allows it, and health names that member until then', async () => {
   const { clock, run, pass } = virtualTime(200);
-  const cluster = await run(testCluster({ ...counter, accept: () => true, clock, maxFormatVersion: 4 }));
+  const cluster = await run(
+    testCluster({ ...counter, accept: () => true, clock, maxFormatVersion: new FormatRange(4) }),
+  );
   onTestFinished(() => run(cluster.close()));
   const versions = () => MEMBERS.map((id) => cluster.member(id).formatVersion);
   await expect(run((await cluster.connect()).call.addAndThrow())).rejects.toThrow('refused');
 
-  for (const id of MEMBERS.slice(0, 3)) await run(cluster.restart(id, { maxFormatVersion: 5 }));
+  for (const id of MEMBERS.slice(0, 3)) await run(cluster.restart(id, { maxFormatVersion: new FormatRange(5) }));
   await pass(1_000);
   const detail = expect.stringContaining('Format version 5 is not active: it lacks the consent of n4.');
   expect(cluster.member('n1').health().warnings).toEqual([{ code: 'format-upgrade-pending', detail }]);
   expect([versions(), cluster.member('n4').health().warnings]).toEqual([[4, 4, 4, 4], []]);
 
-  await run(cluster.restart('n4', { maxFormatVersion: 5 }));
+  await run(cluster.restart('n4', { maxFormatVersion: new FormatRange(5) }));
   await pass(1_000);
   expect([versions(), cluster.member('n1').health().warnings]).toEqual([[5, 5, 5, 5], []]);
 });
 
 test('a member that is cut off gives no consent, as on a real network', async () => {
   const { clock, run, pass } = virtualTime(200);
-  const cluster = await run(testCluster({ ...counter, accept: () => true, clock, maxFormatVersion: 5 }));
+  const cluster = await run(
+    testCluster({ ...counter, accept: () => true, clock, maxFormatVersion: new FormatRange(5) }),
+  );
   onTestFinished(() => run(cluster.close()));
   const versions = () => MEMBERS.map((id) => cluster.member(id).formatVersion);
 
@@ -84,4 +96,11 @@ test('a test cluster orders its upgrade before it resolves, even if intercept dr
 
 test('a test cluster refuses a requestBytes that its upgrade would exceed', async () => {
   await expect(testCluster({ ...counter, accept: () => true, requestBytes: 256 })).rejects.toThrow('at least 257');
+});
+
+test.each([3, 4, 5])('maxFormatVersion: %i is rejected with the remedy', async (maxFormatVersion) => {
+  await expect(testCluster({ ...counter, accept: () => true, maxFormatVersion })).rejects.toMatchObject({
+    code: 'bad-option',
+    message: expect.stringMatching(/^maxFormatVersion must be at least 6 \(remove the option/),
+  });
 });

@@ -1,4 +1,6 @@
 /** Follows the guide's steps for a halted ledger, over TLS and on files. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import { expect, test } from 'vitest';
 import { MEMBERS } from './directories.ts';
 import { setUp } from './tcp-cluster.ts';
@@ -11,9 +13,11 @@ test('a ledger that a query has halted keeps its calls after a restart with equa
   const warnings: string[] = [];
   const log = (level: string, message: string, fields: object) =>
     void (level === 'warn' && warnings.push(message + JSON.stringify(fields)));
-  const startAll = (zoneOf: (id: string) => string, maxFormatVersion: number) =>
+  const startAll = (zoneOf: (id: string) => string, version: number) =>
     Promise.all(
-      MEMBERS.map((id) => start(id, { cluster, log, maxFormatVersion, queries: { zone: () => zoneOf(id) } })),
+      MEMBERS.map((id) =>
+        start(id, { cluster, log, maxFormatVersion: new FormatRange(version), queries: { zone: () => zoneOf(id) } }),
+      ),
     );
   const twoZones = (id: string) => (id < 'n3' ? 'Berlin' : 'Tokyo');
 

@@ -1,5 +1,6 @@
 /** Backups, and the remedies that messages name. */
 import { buffer } from 'node:stream/consumers';
+import { FormatRange } from '@dsys/core/service/internal';
 import { expect, onTestFinished, test } from 'vitest';
 import { logEvent } from '../../src/driver/event-log.ts';
 import { type PbftTestClusterOptions, testCluster } from '../../src/entry-points/service-testing.ts';
@@ -98,7 +99,7 @@ test('a stored constant that is never changed is harmless across restarts', asyn
 });
 
 async function divergedAfterRestartOf(...ids: string[]) {
-  const started = await start({ maxFormatVersion: 4 }); // From version 5, the state stores a copy.
+  const started = await start({ maxFormatVersion: new FormatRange(4) }); // From version 5, the state stores a copy.
   // A checkpoint between the two calls would replace the stored constant with a copy.
   do await started.open('a');
   while (started.cluster.member('n1').node.status().executed % 2 === 0);
@@ -128,8 +129,8 @@ test('the remedy for a changed constant repairs an outvoted member', async () =>
 
 test.each([3, 4] as const)(
   'at version %i, a command with too large a result reports that it was applied',
-  async (maxFormatVersion) => {
-    const { db, run } = await start({ maxFormatVersion });
+  async (version) => {
+    const { db, run } = await start({ maxFormatVersion: new FormatRange(version) });
     await expect(run(db.call.large())).rejects.toMatchObject({
       code: 'command-failed',
       message: expect.stringContaining('large was applied'),

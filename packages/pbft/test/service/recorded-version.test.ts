@@ -1,4 +1,6 @@
 /** A log at version 6 keeps a record of that version, by which an older release knows to refuse it. */
+
+import { FormatRange } from '@dsys/core/service/internal';
 import { memoryNetwork } from '@dsys/transport';
 import { MemoryDisk, openMemory } from '@dsys/wal';
 import { expect, test } from 'vitest';
@@ -11,11 +13,11 @@ import { virtualTime } from './virtual-time.ts';
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
 
 test.each([
-  { maxFormatVersion: 5, expected: [] },
-  { maxFormatVersion: 6, expected: [6] },
+  { version: 5, expected: [] },
+  { version: 6, expected: [6] },
 ])(
-  'at version $maxFormatVersion, a log records $expected after compactions, a restart or a state transfer',
-  async ({ maxFormatVersion, expected }) => {
+  'at version $version, a log records $expected after compactions, a restart or a state transfer',
+  async ({ version, expected }) => {
     const { clock, run, pass } = virtualTime(200);
     const deployment = new Deployment({ checkpointSlots: 2 }, 3);
     const [peers, clients] = [memoryNetwork(), memoryNetwork()];
@@ -25,7 +27,7 @@ test.each([
     async function start(id: string): Promise<void> {
       const storage = openMemory(disks.get(id));
       const machine = { transport: peers.join(id), clientTransport: clients.join(id), storage, clock };
-      members.set(id, await run(deployment.start(machine, { ...counter, maxFormatVersion })));
+      members.set(id, await run(deployment.start(machine, { ...counter, maxFormatVersion: new FormatRange(version) })));
     }
 
     // n4 consents, but receives nothing until the others have compacted the upgrade request away.
@@ -37,7 +39,7 @@ test.each([
     await run(members.get('n2')!.close());
     await start('n2');
     await pass(4_000);
-    expect(members.get('n4')!.formatVersion).toBe(maxFormatVersion);
+    expect(members.get('n4')!.formatVersion).toBe(version);
     await run(Promise.all([db, ...members.values()].map((each) => each.close())));
 
     for (const disk of disks.values()) {

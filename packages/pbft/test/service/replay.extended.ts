@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { FormatRange } from '@dsys/core/service/internal';
 import { describeWith, OPENSSL } from '@dsys/machine-kit';
 import { expect, test } from 'vitest';
 import type { PbftMember } from '../../src/entry-points/service.ts';
@@ -88,7 +89,7 @@ describeWith([OPENSSL], 'a restart of all members', () => {
 
   test('repairs a command that made the state unserializable before transactions', async () => {
     const add = (state: { count: number }) => Object.assign(state, ++state.count === 2 && { add }).count;
-    const { members, db, startAll } = await afterTwoCalls({ commands: { add }, maxFormatVersion: 4 });
+    const { members, db, startAll } = await afterTwoCalls({ commands: { add }, maxFormatVersion: new FormatRange(4) });
     await closeAll(members);
     await startAll();
     expect(await db.call.add()).toBe(3);

@@ -5,9 +5,9 @@ import { encodeOperation } from '../../src/service/replicated/operation.ts';
 import type { PbftFunctions } from '../../src/service/replicated/types.ts';
 import { PbftStrictChecks } from '../../src/service/strict-checks.ts';
 
-function violationOf(run: PbftFunctions<unknown[]>[string], kind: 'commands' | 'queries' = 'commands', version = 4) {
+function violationOf(run: PbftFunctions<unknown[]>[string], kind: 'commands' | 'queries' = 'commands') {
   const checks = new PbftStrictChecks();
-  const handlers = checks.checkedAt(version, pbftHandlersOf({ state: [], commands: { other() {} }, [kind]: { run } }));
+  const handlers = checks.checkedInTwoLocales(pbftHandlersOf({ state: [], commands: { other() {} }, [kind]: { run } }));
   const executor = new Executor({ handlers, accept: () => true, clusterName: 'test' });
   executor.execute({ index: 1, client: 'alice', timestamp: 1, bytes: encodeOperation(kind, 'run', []) });
   return checks.violation?.message ?? null;
@@ -35,11 +35,8 @@ test('a command may log a local time, and use UTC and its context', () => {
   expect(violation).toBeNull();
 });
 
-test('queries and error texts are checked only at format version 3', () => {
+test('queries and error texts may depend on the locale', () => {
   expect([violationOf(localTime, 'queries'), violationOf(localError)]).toEqual([null, null]);
-  expect(violationOf(localTime, 'queries', 3)).toContain('the result of the query');
-  expect(violationOf(() => Math.random(), 'queries', 3)).toContain('more than the state');
-  expect(violationOf(localError, 'commands', 3)).toContain('toLocaleString');
 });
 
 test.each(['clockEpoch', 'release'] as const)('reading this.%s is reported', (field) => {

@@ -91,7 +91,6 @@ export class Member {
     network.serve(
       shared.listenerFor(settings, (request, credential) => {
         if (request.type === 'introduce') return this.onIntroduction(request, credential);
-        if (request.type === 'largeIncarnations') return { type: 'largeIncarnations', hasStarted: true };
         if (request.type === 'prefixes') return this.addedPrefixes();
         return request.type === 'status' ? this.status() : shared.refusal('wrong-cluster', 'it is a quorum store');
       }),

@@ -3,6 +3,7 @@
 import { between, chance, nextUint32 } from '@dsys/core';
 import { hasCode, NODE_OPTIONS } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv } from '@dsys/sim';
+import { FormatRange } from '../../../core/src/replicated/format-level.ts';
 import type { Registry } from '../../../core/src/replicated/registry.ts';
 import { shardService } from '../../../core/src/replicated/shards/definition.ts';
 import type { ShardState } from '../../../core/src/replicated/shards/state.ts';
@@ -97,7 +98,7 @@ export class MemberProcess {
       id,
       members: addressesOf(site.shards[shard]!),
       create: 'if-all-empty',
-      ...(isHeld && { maxFormatLevel: 7 }),
+      ...(site.beganHeld && { maxFormatLevel: new FormatRange(7, isHeld ? 7 : 8) as never }),
       activation: site.activation,
       checkIntervalMs: 1_500,
       nodeOptions: { ...NODE_OPTIONS, snapshotAfterBytes: 8_000 },

@@ -145,7 +145,7 @@ function* migrate(site: Site, fault: 'none' | 'differs' | 'throws'): Script {
   yield* untilVersion(site, 2);
 }
 
-/** Restarts the members that set `maxFormatLevel` without it, and waits for the newest level. */
+/** Restarts the members that hold the format level without their limit, and waits for the newest level. */
 function* raiseLevel(site: Site): Script {
   const { run, held } = site;
   const ids = shuffle(run.random, [...held]);
@@ -153,7 +153,7 @@ function* raiseLevel(site: Site): Script {
   for (const id of ids) {
     while (chance(run.random, 0.85)) yield { type: 'wait', what: 'calls at the held level' };
     held.delete(id);
-    yield* untilAll(site, 'a restart without maxFormatLevel', ({ isHeld }) => !isHeld, [id]);
+    yield* untilAll(site, 'a restart without the limit', ({ isHeld }) => !isHeld, [id]);
   }
 
   yield* untilAll(site, 'the newest format level', ({ registry }) => registry().formatLevel === FORMAT_LEVEL);

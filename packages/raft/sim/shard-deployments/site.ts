@@ -43,7 +43,7 @@ export const CASES = {
   expired: 'an attempt ends for a missing report',
   throwsWhileHeld: 'a command changes a value and throws at level 7',
   throwsAfterRise: 'a command changes a value and throws at the newest level',
-  risen: 'the format level rises when the last member drops maxFormatLevel',
+  risen: 'the format level rises when the last member allows it',
 } as const;
 
 export const crashAfter = (step: Step, shard: number): string => `a member of shard ${shard} crashes after ${step}`;
@@ -65,8 +65,10 @@ export class Site {
   readonly canary: string;
   /** A member restarts when its build changes. */
   readonly builds: Map<string, Build>;
-  /** The members that set `maxFormatLevel`. A member restarts when it is removed. */
+  /** The members that hold the format level at 7. A member restarts when it is removed. */
   readonly held: Set<string>;
+  /** If so, the members act like those of an older release, which also serve below today's floor. */
+  readonly beganHeld: boolean;
   /** Whether all members have reached the newest format level. */
   hasRisen = false;
   /** The members whose rollback was refused. They run the new build until their shard has learned the decision. */
@@ -106,6 +108,7 @@ export class Site {
     this.canary = pick(random, this.shards[faulty]!);
     this.builds = new Map(this.shards.flat().map((id) => [id, 'old']));
     this.held = new Set(chance(random, 0.3) ? this.shards.flat() : []);
+    this.beganHeld = this.held.size > 0;
     this.crash = { step: pick(random, STEPS), shard: pick(random, [0, 1]) };
     const noting = (what: string) => (value: string) => void this.notes.push([what, value]);
     const checks = { covered: noting('covered'), violated: noting(INVARIANTS.repair) };

@@ -82,7 +82,7 @@ export const serveOptions = (): Option[] => [
     new Option('--avoid-leadership', 'pass leadership on to a healthy voter without this flag; for distant members'),
     integerOption(
       '--max-format-level <n>',
-      'highest format level to allow, at least 7; it keeps a rollback possible if a release adds a level (default: 8)',
+      'highest format level to allow, at least 8; it keeps a rollback possible if a release adds a level (default: 8)',
       1,
       8,
     ),

@@ -6,8 +6,7 @@
  * of them must be running. The creator asks each for its limit, and the others adopt the result. Each stores the level
  * before the list, so a disk that has the list has the level too, whenever its process crashes.
  *
- * The level has its own request and its own file, because release 0.12.0 reads the status and the identity file. That release
- * refuses the request. A cluster that it helps to found therefore has no founders' level, and starts at the floor.
+ * The level has its own request and its own file, because a release refuses a status or an identity file with an added field.
  */
 import { joinBytes } from '@dsys/codec';
 import * as f from '@dsys/codec/schema';
@@ -17,7 +16,7 @@ import type { InitialMember } from '../../replicated/startup-rules.ts';
 import { RANDOM_ID } from '../../replicated/wire-format.ts';
 import type { Answer } from './peer-queries.ts';
 
-/** Stands for a cluster without a founders' level. */
+/** Stands for a disk without a founders' level, such as one that has replaced a founder's. */
 export const NO_LEVEL = 0;
 
 export const FOUNDERS_LEVEL_FILE = 'founders-level';
@@ -33,9 +32,6 @@ const RECORDS = f.kinds<LevelRecord>('record', {
   foundersLevel: { kind: 1, fields: { clusterId: RANDOM_ID, level: f.positive } },
 });
 
-/** Whether the request was refused by a release that does not know its wire version. */
-const isVersionRefusal = (answer: Answer): boolean => answer.type === 'refused' && answer.reason === 'bad-request';
-
 /** Returns the level that the creator records, or null unless all other founders have answered from their listed disks. */
 export function lowestLimit(
   ownLimit: number,
@@ -45,7 +41,6 @@ export function lowestLimit(
   let level = ownLimit;
   for (const { id, diskId } of others) {
     const answer = answers.get(id)!;
-    if (isVersionRefusal(answer)) return NO_LEVEL;
     if (answer.type !== 'foundersLevel' || answer.diskId !== diskId) return null;
     level = Math.min(level, answer.maxLevel);
   }
@@ -57,7 +52,7 @@ export function adoptedLevel(clusterId: string, answers: ReadonlyMap<string, Ans
   for (const answer of answers.values()) {
     if (answer.type === 'foundersLevel' && answer.clusterId === clusterId) return answer.recordedLevel;
   }
-  return [...answers.values()].some(isVersionRefusal) ? NO_LEVEL : null;
+  return null;
 }
 
 /** Returns the stored level of a cluster. A damaged file counts as none, because the floor's rules are safe without it. */

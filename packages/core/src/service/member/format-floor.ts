@@ -12,7 +12,6 @@
  * `docs/decisions/0084-format-levels.md` has the reasons.
  */
 import type { NodeId } from '@dsys/transport';
-import { MIN_FORMAT_LEVEL } from '../../replicated/format-level.ts';
 import { memberIn } from '../../replicated/registry.ts';
 import type { LevelReply } from '../../replicated/wire-format.ts';
 import { FULL_VALUES_LEVEL } from '../../values/value-format.ts';
@@ -46,6 +45,7 @@ const HELD_RETRY_MS = 500;
 export class FormatFloor {
   private readonly context: FloorContext;
   private readonly waits: Pick<WaitLog, 'waitingFor'>;
+  private readonly floor: number;
   private readonly foundersLevel: number;
   /** The end of the grace period, which begins with the first attempt. */
   private graceEndMs: number | null = null;
@@ -55,6 +55,7 @@ export class FormatFloor {
   constructor(context: FloorContext, waits: Pick<WaitLog, 'waitingFor'>, foundersLevel: number) {
     this.context = context;
     this.waits = waits;
+    this.floor = context.settings.formatLevels.min;
     this.foundersLevel = foundersLevel;
   }
 
@@ -63,13 +64,8 @@ export class FormatFloor {
     return this.hasReportedHolders && !this.isReached;
   }
 
-  /** The level at which a new cluster will start, unless a founder lowers its limit meanwhile. */
-  get firstLevel(): number {
-    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.foundersLevel, this.context.settings.maxFormatLevel));
-  }
-
   private get isReached(): boolean {
-    return this.context.registry().formatLevel >= MIN_FORMAT_LEVEL;
+    return this.context.registry().formatLevel >= this.floor;
   }
 
   /**
@@ -79,7 +75,8 @@ export class FormatFloor {
   async reach(): Promise<boolean> {
     if (this.isReached) return true;
 
-    // Normally the leader raises the level. A follower steps in later, because a leader of 0.12.0 waits for all members.
+    // Normally the leader raises the level. A follower steps in later, because a leader of the previous release may have a
+    // lower floor, above which it waits for all members.
     const { id, leader, clock, signal, silenceMs } = this.context;
     this.graceEndMs ??= clock.now() + silenceMs;
     const isInGrace = clock.now() < this.graceEndMs;
@@ -88,7 +85,7 @@ export class FormatFloor {
     const answers = await this.askLevels();
     if (this.isReached) return true;
 
-    const holders = holdersIn(answers);
+    const holders = holdersIn(answers, this.floor);
     if (holders.length === 0) return this.raise(this.targetLevel(answers));
     if (isInGrace) return false;
 
@@ -116,12 +113,12 @@ export class FormatFloor {
    * one of them may have restarted with an older release, or this member with a lower limit.
    */
   private targetLevel(answers: ReadonlyMap<NodeId, Answer>): number {
-    const { registry } = this.context;
+    const { registry, settings } = this.context;
     // The entry that creates a state with registered types sets the level that those need.
-    if (registry().formatLevel > FULL_VALUES_LEVEL) return MIN_FORMAT_LEVEL;
+    if (registry().formatLevel > FULL_VALUES_LEVEL) return this.floor;
 
     const supported = [...answers.values()].flatMap((answer) => (answer.type === 'level' ? [answer.supported] : []));
-    return Math.max(MIN_FORMAT_LEVEL, Math.min(this.firstLevel, ...supported));
+    return Math.max(this.floor, Math.min(this.foundersLevel, settings.formatLevels.max, ...supported));
   }
 
   private async raise(level: number): Promise<boolean> {
@@ -136,9 +133,9 @@ export class FormatFloor {
     const ids = holders.map(({ id }) => id).join(', ');
     this.hasReportedHolders = true;
     this.waits.waitingFor(
-      `format level ${MIN_FORMAT_LEVEL}, below which this release serves no calls`,
-      holders.map((holder) => `${holder.id} ${reasonOf(holder)}`).join('; '),
-      `Restart ${ids} on release 0.12.0 or later, without the maxFormatLevel option`,
+      `format level ${this.floor}, below which this release serves no calls`,
+      holders.map((holder) => `${holder.id} ${reasonOf(holder, this.floor)}`).join('; '),
+      `Restart ${ids} on release 0.13.0 or later, without the maxFormatLevel option`,
     );
   }
 
@@ -159,13 +156,13 @@ export class FormatFloor {
   }
 }
 
-const holdersIn = (answers: ReadonlyMap<NodeId, Answer>): Holder[] =>
+const holdersIn = (answers: ReadonlyMap<NodeId, Answer>, floor: number): Holder[] =>
   [...answers].flatMap(([id, answer]) =>
-    answer.type === 'level' && answer.announced < MIN_FORMAT_LEVEL ? [{ ...answer, id }] : [],
+    answer.type === 'level' && answer.announced < floor ? [{ ...answer, id }] : [],
   );
 
-/** A member of 0.12.0 announces level 6 until it has started. */
-function reasonOf({ announced, supported }: LevelReply): string {
-  if (supported < MIN_FORMAT_LEVEL) return `runs a release that supports only level ${supported}`;
+/** Until a member has started, it announces only its own floor, which can be lower in the previous release. */
+function reasonOf({ announced, supported }: LevelReply, floor: number): string {
+  if (supported < floor) return `runs a release that supports only level ${supported}`;
   return `is starting, or sets maxFormatLevel to ${announced}`;
 }

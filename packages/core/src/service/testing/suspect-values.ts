@@ -12,16 +12,6 @@ export function firstSuspectValue(state: unknown): string | null {
   return found === undefined ? null : `${shortened(found[0])} ${NOT_A_NUMBER}`;
 }
 
-/**
- * Returns the path of an object that two runs of a command have both stored, or null. Neither run has created such an
- * object, so it is a constant of the program. Frozen ones do not count, because a transaction always copies them.
- */
-export function firstSharedObject(state: unknown, otherState: unknown): string | null {
-  const others = new Set(valuesIn(otherState).map(([, value]) => value));
-  const found = valuesIn(state).find(([, value]) => isObject(value) && others.has(value) && Object.isExtensible(value));
-  return found === undefined ? null : shortened(found[0]);
-}
-
 /** Lists the values of a state, breadth first. */
 function valuesIn(state: unknown): [path: string, value: unknown][] {
   const seen = new Set<object>();

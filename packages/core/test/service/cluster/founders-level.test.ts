@@ -31,7 +31,7 @@ test.each<[string, number, Answer, number | null]>([
   ['all allow the same level', 9, reply('n3'), 9],
   ['the creator allows less', 8, reply('n3'), 8],
   ['another founder allows less', 9, reply('n3', { maxLevel: 7 }), 7],
-  ['a founder does not know the request', 9, UNKNOWN_VERSION, NO_LEVEL],
+  ['a founder refuses the request', 9, UNKNOWN_VERSION, null],
   ['a founder is silent', 9, FAILED, null],
   ['a founder has not opened its disk', 9, refusal('unavailable'), null],
   ['a founder answers from another disk', 9, reply('other'), null],
@@ -42,9 +42,9 @@ test.each<[string, number, Answer, number | null]>([
 
 test.each<[string, Answer, Answer, number | null]>([
   ['one source is silent', FAILED, reply('n3', { clusterId: 'c', recordedLevel: 8 }), 8],
-  ['one source does not know the request', UNKNOWN_VERSION, reply('n3', { clusterId: 'c', recordedLevel: 8 }), 8],
+  ['one source refuses the request', UNKNOWN_VERSION, reply('n3', { clusterId: 'c', recordedLevel: 8 }), 8],
   ['the source has recorded none', FAILED, reply('n3', { clusterId: 'c' }), NO_LEVEL],
-  ['the only source does not know the request', FAILED, UNKNOWN_VERSION, NO_LEVEL],
+  ['the only source refuses the request', FAILED, UNKNOWN_VERSION, null],
   ['the source has lost its disk since', FAILED, reply('new'), null],
   ['all sources are silent', FAILED, FAILED, null],
 ])('the adopted level if %s', (_, n2, n3, expected) => {

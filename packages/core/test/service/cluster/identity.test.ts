@@ -7,16 +7,7 @@ import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../src/service/cl
 import { checkNotSplit, splitDetectorOf } from '../../../src/service/cluster/split-cluster.ts';
 import { Startup } from '../../../src/service/cluster/startup.ts';
 import { WaitLog } from '../../../src/service/cluster/wait-log.ts';
-import {
-  manualTime,
-  observed,
-  peers,
-  registryOf,
-  type Script,
-  scriptedNetwork,
-  UNKNOWN_VERSION,
-  viewReply,
-} from '../fakes.ts';
+import { manualTime, observed, peers, registryOf, type Script, scriptedNetwork, viewReply } from '../fakes.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 const initial = (...ids: string[]) => peers(...ids).map((peer) => ({ ...peer, diskId: peer.id }));
@@ -77,7 +68,7 @@ describe('start-up', () => {
         address: 'n1',
         members: peers(...ids),
         replaceDisk: true,
-        maxFormatLevel: 8,
+        formatLevels: { min: 7, max: 8 },
         log() {},
       };
       return Startup.open(settings as never, storage, network.sender, waits, 'new');
@@ -172,7 +163,7 @@ describe('start-up', () => {
   test("a node that stops while it asks for the founders' level writes nothing more", async () => {
     const { open, storage, stopping, advance } = await disk(null, (request, id) => {
       if (request.type === 'foundersLevel' && id === 'n3') stopping.abort(new Error('stopped'));
-      return request.type === 'foundersLevel' && id === 'n2' ? UNKNOWN_VERSION : founder()(request, id);
+      return founder()(request, id);
     });
     const outcome = observed((await open()).run());
     await advance();

@@ -25,7 +25,7 @@ function leaderWith(
 ) {
   const { sender, clock, sent } = scriptedNetwork(() => reply);
   const machine = { formatLevel };
-  const settings = { name: 'shop', maxFormatLevel: 8, log: vi.fn() };
+  const settings = { name: 'shop', formatLevels: { min: 7, max: 8 }, log: vi.fn() };
   const propose = vi.fn(async () => isCommitted && Object.assign(machine, { formatLevel: 8 }));
   const node = { propose, status: () => ({ members: { voters: peers('n1', 'n2') } }) };
   const registry = () => registryOf({ n1: {}, n2: {} });

@@ -28,6 +28,7 @@ export interface Deployment {
   /** The release of the application, from 0. */
   readonly release: number;
   readonly activation: 'automatic' | 'manual';
+  /** If it is set, the member acts like one of an older release, which also serves below today's floor. */
   readonly maxFormatLevel?: number | undefined;
   readonly allowReplayMismatch?: boolean;
 }

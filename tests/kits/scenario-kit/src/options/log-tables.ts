@@ -81,7 +81,7 @@ export const MEMBER = {
   replaceDisk: [true, false],
   timeoutMs: [10_000, 60_000],
   maxQueuedBytes: [16_384, 1 << 20],
-  maxFormatLevel: [7, 8],
+  maxFormatLevel: [8],
   avoidLeadership: [true, false],
   log: CALLBACK,
   metrics: CALLBACK,

@@ -1,7 +1,7 @@
 /** `replicate()` and `connect()` on either protocol. Appends reveal a lost or repeated command in the history. */
 import { chance, nextUint32, pick } from '@dsys/core';
 import { NotApplied, type ServiceProtocol, startSimulated } from '@dsys/core/service';
-import { networkOver, startClient } from '@dsys/core/service/internal';
+import { FormatRange, networkOver, startClient } from '@dsys/core/service/internal';
 import { commonEpisodes } from '../episodes.ts';
 import { NODE_OPTIONS } from '../system.ts';
 import type { Application } from '../types.ts';
@@ -31,7 +31,7 @@ export const replicatedService = (
   open: (env, { name, members, release, activation, maxFormatLevel }) =>
     startSimulated(...withMachineFaults(protocol, env), {
       ...(RELEASES[release]!.definition as typeof first),
-      ...(maxFormatLevel !== undefined && { maxFormatLevel }),
+      ...(maxFormatLevel !== undefined && { maxFormatLevel: new FormatRange(HELD_LEVEL, maxFormatLevel) as never }),
       activation,
       name,
       members,

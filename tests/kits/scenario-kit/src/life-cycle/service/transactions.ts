@@ -1,11 +1,13 @@
 /** Commands that change the state and then throw, before, during and after a rise of the format level. */
 import { chance, shuffle } from '@dsys/core';
 import { CommandFailed } from '@dsys/core/service';
+import { FORMAT_LEVEL } from '@dsys/core/service/internal';
+import type { Operator } from '../operator.ts';
 import type { Process } from '../process.ts';
 import type { Episode, Workload } from '../types.ts';
 import { ATTEMPTS, type Client, type Db } from './definition.ts';
 
-/** The level of the previous release. */
+/** The highest level below the floor. */
 export const HELD_LEVEL = 7;
 
 const WHILE_HELD = 'a command throws while maxFormatLevel holds the level';
@@ -49,26 +51,54 @@ export const failedCommands: Workload<Db, Client> = {
   },
 };
 
-const RISEN = 'the format level rises when the last member drops maxFormatLevel';
+const RISEN = 'the format level rises when the last member allows it';
+const RISEN_AT_START = 'stopped members raise the format level to the floor while they start';
 
-/** Restarts each member without `maxFormatLevel`, if the run began with that option. */
+type ServiceOperator = Operator<Db, Client>;
+
+const levelsOf = ({ cluster }: ServiceOperator): number[] =>
+  cluster.members.flatMap((id) => cluster.member(id) ?? []).map(levelOf);
+
+const stop = (operator: ServiceOperator, id: string): Promise<void> =>
+  operator.stop(id, chance(operator.random, 0.5) ? 'close' : 'kill');
+
+/** The members keep serving at the held level, and negotiate the next one. */
+async function raiseByRollingRestart(operator: ServiceOperator, held: string[]): Promise<void> {
+  const hasRisen = (): boolean => levelsOf(operator).some((level) => level > HELD_LEVEL);
+
+  for (const id of shuffle(operator.random, held)) {
+    await operator.sleep(0, 1_000);
+    if (hasRisen()) throw new Error(`The level rose while ${id} held it.`);
+    await stop(operator, id);
+    await operator.start(id, { maxFormatLevel: FORMAT_LEVEL });
+    await operator.untilReady();
+  }
+
+  await operator.until('the format level to rise', hasRisen);
+  operator.covered(RISEN);
+}
+
+/** The members start on their old directories with today's floor. */
+async function raiseByFullRestart(operator: ServiceOperator): Promise<void> {
+  const { members } = operator.cluster;
+  for (const id of members) await stop(operator, id);
+  for (const id of members) await operator.start(id, { maxFormatLevel: undefined });
+  await operator.untilReady();
+
+  if (levelsOf(operator).includes(HELD_LEVEL)) throw new Error('A member is ready below the floor.');
+  operator.covered(RISEN_AT_START);
+}
+
+/** Ends the hold on the format level, if the run began with one. */
 export const levelRise: Episode<Db, Client> = {
-  cases: [RISEN],
+  cases: [RISEN, RISEN_AT_START],
   async run(operator) {
     const { cluster, random } = operator;
-    const held = cluster.members.filter((id) => cluster.deployments.get(id)!.maxFormatLevel !== undefined);
-    const levels = (): number[] => cluster.members.flatMap((id) => cluster.member(id) ?? []).map(levelOf);
+    const held = cluster.members.filter((id) => cluster.deployments.get(id)!.maxFormatLevel === HELD_LEVEL);
+    if (held.length === 0) return;
 
-    for (const id of shuffle(random, held)) {
-      await operator.sleep(0, 1_000);
-      if (levels().some((level) => level > HELD_LEVEL)) throw new Error(`The level rose while ${id} held it.`);
-      await operator.stop(id, chance(random, 0.5) ? 'close' : 'kill');
-      await operator.start(id, { maxFormatLevel: undefined });
-      await operator.untilReady();
-    }
-
-    await operator.until('the format level to rise', () => levels().some((level) => level > HELD_LEVEL));
-    if (held.length > 0) operator.covered(RISEN);
+    if (chance(random, 0.5)) await raiseByRollingRestart(operator, held);
+    else await raiseByFullRestart(operator);
     await operator.sleep(500, 2_000);
   },
 };
