@@ -81,7 +81,7 @@ export function warningOfReturnedState(handlers: Handlers, log: Warn, isSharded 
     };
   };
 
-  return { ...handlers, commands: mapFunctions(handlers.commands, watch) };
+  return { ...handlers, commands: mapFunctions(handlers.commands, watch), unwatched: handlers };
 }
 
 const messageFor = (name: string): string =>
