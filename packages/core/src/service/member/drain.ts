@@ -2,10 +2,10 @@
 import { deadlineIn, withSignal } from '../deadline.ts';
 import { configuredMembers } from '../protocol.ts';
 import { checkBeforeClose } from './closing-check.ts';
+import { snapshotBeforeClose } from './closing-snapshot.ts';
 import { successorOf } from './leader-tasks.ts';
 import type { Replica } from './replica.ts';
 import type { RunningMember } from './running-member.ts';
-import { snapshotBeforeClose } from './snapshots.ts';
 
 /**
  * New code arrives with a restart, so a restarted member checks its state once more. If it is outvoted, it stores its

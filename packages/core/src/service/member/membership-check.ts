@@ -20,6 +20,8 @@ export interface MembershipHost {
   readonly waits: WaitLog;
 }
 
+const LEADER = 'a leader, which requires a majority of the members';
+
 export function membershipCheckOf(
   context: Pick<
     Replica,
@@ -48,10 +50,15 @@ export function membershipCheckOf(
 
     if (answer?.type === 'member') {
       const lag = node.health().reasons.find(({ code }) => code === 'lagging');
-      waits.waitingFor('this node to catch up from the leader', lag?.detail);
+      return waits.expecting('this node to catch up from the leader', lag?.detail);
+    }
+
+    const problems = problemsIn(all);
+    const remedy = context.leader === null && hasTwoVoters(node) ? lostMajorityRemedy(family) : '';
+    if (problems === '') {
+      waits.expecting(LEADER, '', remedy); // All members respond, so an election is probably in progress.
     } else {
-      const remedy = context.leader === null && hasTwoVoters(node) ? lostMajorityRemedy(family) : '';
-      waits.waitingFor('a leader, which requires a majority of the members', problemsIn(all), remedy);
+      waits.waitingFor(LEADER, problems, remedy);
     }
   }
 

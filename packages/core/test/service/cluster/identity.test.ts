@@ -268,3 +268,25 @@ test('a new reason for waiting is logged after 2 seconds, and the same one after
   for (; clock.now() < 40_000; clock.stall(1_000)) waits.waitingFor(clock.now() < 33_000 ? 'n2' : 'n3');
   expect(times).toEqual([2_000, 32_000, 34_000]);
 });
+
+test('a step of every start is logged as information for 30 seconds, and then as a warning', () => {
+  const { clock } = manualTime();
+  const lines: string[] = [];
+  const waits = new WaitLog(clock, (level) => lines.push(`${level} at ${clock.now()}`), 'n1');
+  for (; clock.now() < 40_000; clock.stall(1_000)) waits.expecting(clock.now() < 30_000 ? 'a leader' : 'the log');
+  expect(lines).toEqual(['info at 2000', 'warn at 30000']);
+});
+
+test('a problem late in a start is logged only once it has lasted for 2 seconds', () => {
+  const { clock } = manualTime();
+  const warnings: number[] = [];
+  const waits = new WaitLog(clock, (level) => level === 'warn' && warnings.push(clock.now()), 'n1');
+  for (clock.stall(5_000); clock.now() < 12_000; clock.stall(1_000)) {
+    if (clock.now() === 7_000) {
+      waits.expecting('a leader');
+    } else {
+      waits.waitingFor('a leader', 'n2: connection refused');
+    }
+  }
+  expect(warnings).toEqual([10_000]);
+});

@@ -2,9 +2,10 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ManualClock } from '../../../src/driver/time/manual-clock.ts';
 import type { SystemCommand } from '../../../src/replicated/registry.ts';
+import { snapshotBeforeClose } from '../../../src/service/member/closing-snapshot.ts';
 import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts';
 import { ReplayVerifier } from '../../../src/service/member/replay-verifier.ts';
-import { snapshotBeforeClose, staggeredThresholds } from '../../../src/service/member/snapshots.ts';
+import { staggeredThresholds } from '../../../src/service/member/snapshots.ts';
 import { StateCheck } from '../../../src/service/member/state-check.ts';
 import { manualTime, peers, registryOf, scriptedNetwork } from '../fakes.ts';
 
@@ -294,7 +295,11 @@ test.each([
   [{ logView() {} }, true],
   [{}, false],
 ])('a last snapshot that is impossible is logged only if the node is live (case %#)', async (methods, live) => {
-  const replica = { ...replicaWith(), node: { ...methods, health: () => ({ live }) } };
+  const replica = {
+    ...replicaWith(),
+    node: { ...methods, health: () => ({ live }), status: () => ({}) },
+    serializerSlices: () => 0,
+  };
   await snapshotBeforeClose(replica as never);
   const error = 'This protocol cannot take a snapshot on request.';
   expect(replica.settings.log.mock.calls.map(([, , fields]) => fields.error)).toEqual(live ? [error] : []);
