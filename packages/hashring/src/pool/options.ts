@@ -60,9 +60,8 @@ export interface PoolOptions<N extends RingNode, C> {
    * the source repeats its list. Only changes to a node's plain data fields are noticed. If the placement depends on
    * anything else, such as the state of a class instance, call `setNodes` when that changes.
    *
-   * Within this function, `Ring.of` does not refuse an unbalanced ring. The pool refuses only its first list, if the mean
-   * weight is below 0.25 or above 128 and there is no `weightUnit`. For such weights, pass
-   * `(nodes) => Ring.of(nodes, { weightUnit })`. The bounds widen as far as `pointsPerNode` makes up for the weights.
+   * Within this function, `Ring.of` does not refuse a ring that the scale of its weights unbalances. The pool warns once
+   * instead. If your weights are far from 1, pass `(nodes) => Ring.of(nodes, { weightUnit })`.
    *
    * @defaultValue `Ring.of`
    */

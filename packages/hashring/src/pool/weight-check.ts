@@ -1,28 +1,22 @@
 /**
- * A pool's rule for rings without a `weightUnit`. The verdict of `Ring.of` depends on the hashes of the IDs, so it could
- * refuse the list that replaces a server, and the pool would keep calling the removed one. A pool therefore refuses only
- * its first list, and only for its weights and options. Decision 94 has the measurements behind the bounds.
+ * A pool's rules for weights. The verdict of `Ring.of` on a ring without a `weightUnit` depends on the hashes of the IDs,
+ * so it could refuse the list that replaces a server, and the pool would keep calling the removed one. A pool therefore
+ * only warns of an imbalance. Its first list is no exception, because after a restart, any list is the first.
  */
-import type { RingNode } from '../node.ts';
+import { idOf, type RingNode } from '../node.ts';
 import type { RingParts } from '../ring/core-ring.ts';
-import { defaultDialect } from '../ring/default-dialect.ts';
-import { imbalanceOf, meanWeightOf, weightUnitError, withWeightCheck } from '../ring/weight-scale.ts';
+import { imbalanceOf, withWeightCheck } from '../ring/weight-scale.ts';
+import { nodeName } from './passwords.ts';
 
-const MIN_MEAN_WEIGHT = 0.25;
-const MAX_MEAN_WEIGHT = 128;
-
-export class WeightCheck {
+export class ImbalanceWarning {
   private hasWarned = false;
 
-  /** Builds a placement. Throws `RangeError` if it is the first, and its weights need a `weightUnit`. */
-  run<T>(build: () => T, isFirstList: boolean): T {
-    return withWeightCheck((parts) => {
-      if (isFirstList) checkMeanWeight(parts);
-      this.warnOfImbalance(parts);
-    }, build);
+  /** Builds a placement. Within `build`, `Ring.of` accepts an unbalanced ring, and the first one logs a warning. */
+  watch<T>(build: () => T): T {
+    return withWeightCheck((parts) => this.warnOnce(parts), build);
   }
 
-  private warnOfImbalance(parts: RingParts<RingNode>): void {
+  private warnOnce(parts: RingParts<RingNode>): void {
     const imbalance = this.hasWarned ? undefined : imbalanceOf(parts);
     if (imbalance === undefined) return;
 
@@ -32,21 +26,16 @@ export class WeightCheck {
   }
 }
 
-function checkMeanWeight(parts: RingParts<RingNode>): void {
-  if (parts.dialect !== defaultDialect) return;
+/**
+ * Throws `RangeError` if a node has the weight 0, to which load balancers and DNS give different meanings. The error of
+ * `Ring.of` cannot give this advice, because replicated commands throw it, so its text must not change.
+ */
+export function checkNoZeroWeight(nodes: readonly RingNode[]): void {
+  const node = nodes.find((each) => typeof each === 'object' && each?.weight === 0 && typeof each.id === 'string');
+  if (node === undefined) return;
 
-  // Rounding keeps the verdict independent of the order in which the weights were added, which is that of the IDs.
-  const mean = Number(meanWeightOf(parts).toPrecision(10));
-  // More points per node make up for small weights, and fewer for large ones.
-  const density = parts.pointsPerNode / defaultDialect.pointsPerNode.default;
-  const min = MIN_MEAN_WEIGHT / Math.max(density, 1);
-  const max = MAX_MEAN_WEIGHT / Math.min(density, 1);
-  if (mean >= min && mean <= max) return;
-
-  const typical = Number(mean.toPrecision(4));
-  throw weightUnitError(
-    `the mean weight must be ${min}..${max} to balance the ring without a weightUnit, got ${mean}. ` +
-      `Pass placement: (nodes) => Ring.of(nodes, { weightUnit: ${typical} }) in every process. ` +
-      'That moves keys, so if data is already placed, set it to 1.',
-  );
+  const message =
+    `the weight of ${nodeName(idOf(node))} must be above 0, got 0. To drain a node, omit it from the list. ` +
+    'In DNS SRV records, 0 means no preference, so use a default weight, such as weight: record.weight || 1.';
+  throw Object.assign(new RangeError(message), { code: 'bad-option', option: 'weight' });
 }

@@ -3,7 +3,7 @@
  * Large ones make points coincide: XXH32 adds the point's number, multiplied by a constant, to its state, so the points
  * of two IDs can be overlapping runs of one sequence, and the lower ID wins every tie.
  *
- * `Ring.of` refuses such a ring, a change warns of it, and a pool has its own rule (`pool/weight-check.ts`).
+ * `Ring.of` refuses such a ring, whereas a change and a pool (`pool/weight-check.ts`) warn of it.
  */
 
 import { sharesOf } from '../analysis/ownership.ts';
@@ -20,16 +20,13 @@ const MAX_SCALE = 8;
 /** A share of n random points deviates by 1 / √n. This many standard deviations are no longer chance. */
 const MAX_DEVIATIONS = 4;
 
-export const meanWeightOf = ({ roster: { members } }: Parts): number =>
-  members.reduce((sum, { weight }) => sum + weight, 0) / members.length;
-
 /** Describes the imbalance and its remedy, if a `weightUnit` would balance the ring better. */
 export function imbalanceOf(parts: Parts): string | undefined {
   const { dialect, pointsPerNode } = parts;
   const { members } = parts.roster;
   if (dialect !== defaultDialect) return undefined;
 
-  const mean = meanWeightOf(parts);
+  const mean = members.reduce((sum, { weight }) => sum + weight, 0) / members.length;
   if (mean >= MIN_SCALE && mean <= MAX_SCALE) return undefined;
 
   const shares = sharesOf({ ...parts, size: members.length });
@@ -48,13 +45,11 @@ export function imbalanceOf(parts: Parts): string | undefined {
   return undefined;
 }
 
-export const weightUnitError = (message: string): RangeError =>
-  Object.assign(new RangeError(message), { code: 'bad-option', option: 'weightUnit' });
-
 /** Checks a new ring that has no `weightUnit`. By default, it throws `RangeError` if the ring is unbalanced. */
 export let checkWeightScale = (parts: Parts): void => {
   const imbalance = imbalanceOf(parts);
-  if (imbalance !== undefined) throw weightUnitError(imbalance);
+  if (imbalance === undefined) return;
+  throw Object.assign(new RangeError(imbalance), { code: 'bad-option', option: 'weightUnit' });
 };
 
 /** Calls the synchronous function `build`, in which `Ring.of` uses `check` in place of its own check. */

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { nginx } from '../../src/compat/index.ts';
 import { Ring, type RingNode, type RingOptions } from '../../src/index.ts';
-import { idOf } from '../../src/node.ts';
 import { KEYS, setUp } from './harness.ts';
 
 const warn = vi.fn();
@@ -46,56 +45,48 @@ describe.each([
     expect(() => Ring.of(UNBALANCED[0]!)).toThrow('the scale of the weights');
   });
 
-  test.each([0.24, 129])('refuses a first list with the mean weight %d, even if it is balanced', async (weight) => {
-    await expect(setUp({ nodes: listOf(weight, [1]), placement })).rejects.toMatchObject({
-      code: 'bad-option',
-      option: 'weightUnit',
-      message:
-        `the mean weight must be 0.25..128 to balance the ring without a weightUnit, got ${weight}. Pass placement: ` +
-        `(nodes) => Ring.of(nodes, { weightUnit: ${weight} }) in every process. That moves keys, so if data is already placed, set it to 1.`,
-    });
-    expect(Ring.of(listOf(weight, [1])).size).toBe(1);
+  test.each([[[64, 128, 256]], [[0.1, 0.2, 0.3]], [[0.001, 0.001, 0.001]]])(
+    'places a list with the weights %j after a restart as it did before',
+    async (weights) => {
+      const list = weights.map((weight, i) => ({ id: `cache-${i}`, weight }));
+      const { pool: running } = await setUp({ nodes: listOf(1), placement });
+      running.setNodes(list);
+      const warnings = warn.mock.calls.splice(0);
+
+      const { pool: restarted } = await setUp({ nodes: list, placement });
+      expect(KEYS.map((key) => restarted.owner(key))).toEqual(KEYS.map((key) => running.owner(key)));
+      expect(warn.mock.calls).toEqual(warnings);
+    },
+  );
+
+  test('refuses a weight of 0 with the remedies for draining and for DNS SRV, and keeps its list', async () => {
+    const { pool } = await setUp({ nodes: listOf(1), placement });
+    expect(() => pool.setNodes([...listOf(1, [1]), { id: 'redis://app:secret@cache-2', weight: 0 }])).toThrow(
+      expect.objectContaining({
+        name: 'RangeError',
+        code: 'bad-option',
+        option: 'weight',
+        message: expect.stringMatching(/^(?!.*secret).*cache-2.*To drain a node, omit it.*DNS SRV.*weight \|\| 1/),
+      }),
+    );
+    expect(pool.status().up).toBe(4);
   });
 });
 
 test.each<[number, RingOptions]>([
-  [0.25, {}],
-  [128, {}],
-  [0.25, { pointsPerNode: 16 }],
-  [128, { pointsPerNode: 1_024 }],
-  [0.125, { pointsPerNode: 1_024 }],
-  [4_096, { pointsPerNode: 16 }],
+  [0.1, {}],
+  [256, {}],
   [0.001, { weightUnit: 1 }],
-  [4_096, { weightUnit: 4_096 }],
   [500, { dialect: nginx() }],
-])('a first list with the weight %d and the options %j is accepted', async (weight, options) => {
+])('a balanced first list with the weight %d and the options %j causes no warning', async (weight, options) => {
   const { pool } = await setUp({ nodes: listOf(weight, [1]), placement: placementWith(options) });
   expect([pool.status().up, warn.mock.calls]).toEqual([1, []]);
 });
 
-test.each([
-  [0.12, 1_024, '0.125..128'],
-  [4_097, 16, '0.25..4096'],
-])('a first list with the weight %d and %d points per node is refused', async (weight, pointsPerNode, range) => {
-  await expect(setUp({ nodes: listOf(weight, [1]), placement: placementWith({ pointsPerNode }) })).rejects.toThrow(
-    range,
-  );
+test.each([null, { weight: 0 }])('the node %j gets the error for a missing ID', async (node) => {
+  await expect(setUp({ nodes: [node] })).rejects.toMatchObject({ code: 'bad-option', option: 'id' });
 });
 
-test('fractions that sum to 1 get the same verdict in every order', async () => {
-  for (const weights of [
-    [0.1, 0.2, 0.3, 0.4],
-    [0.4, 0.3, 0.2, 0.1],
-  ]) {
-    const { pool } = await setUp({ nodes: weights.map((weight, i) => ({ id: `node-${i}`, weight })) });
-    expect(pool.status().up).toBe(4);
-  }
-});
-
-test('if the first polled list is refused, the next one is judged too', async () => {
-  const lists = [[], listOf(0.01), listOf(0.02), listOf(1)];
-  const { pool, clock, log } = await setUp({ nodes: () => lists.shift() ?? listOf(1) });
-  await clock.advance(1_000);
-  expect(log).toEqual(['error in nodes', 'error in nodes']);
-  expect(idOf(pool.owner('key')!)).toBe(Ring.of(listOf(1)).owner('key').id);
+test('the error of Ring.of for a weight of 0 keeps its text, because old logs have it', () => {
+  expect(() => Ring.of(listOf(0))).toThrow(/^weight must be a number above 0 and at most 1000000, got 0$/);
 });
