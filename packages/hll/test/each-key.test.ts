@@ -1,6 +1,6 @@
 import { hash } from '@dsys/hash';
 import { packKeys } from '@dsys/hash/batch';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { DataSketchesHyperLogLog } from '../src/compat/datasketches/index.ts';
 import { PostgresHyperLogLog } from '../src/compat/postgres/index.ts';
 import { RedisHyperLogLog } from '../src/compat/redis/index.ts';
@@ -27,6 +27,14 @@ test.each([
     expect(() => make().addMany([hash('a')])).toThrow(expect.objectContaining({ code: 'foreign-hash' }));
   },
 );
+
+describe.each([RedisHyperLogLog, PostgresHyperLogLog, DataSketchesHyperLogLog])('format %#', (type) => {
+  test.each([null, undefined, true, {}])('the key %j gets the same error in a batch as alone', (key) => {
+    const error = expect.objectContaining({ name: 'TypeError', code: 'key-type' });
+    expect(() => type.create().add(key)).toThrow(error);
+    expect(() => type.create().addMany(['user:1', key])).toThrow(error);
+  });
+});
 
 test('64-bit columns are integers, where integers are keys', () => {
   const [column, plain] = [PostgresHyperLogLog.create(), PostgresHyperLogLog.create()];

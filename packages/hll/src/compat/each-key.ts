@@ -32,7 +32,7 @@ export function eachKey(keys: KeyBatch, visit: (key: Key) => void): number {
 
 /** Rejects a `HashedKey`, because third-party formats cannot use its XXH64 hash. */
 function asKey(key: Key | HashedKey): Key {
-  if (typeof key === 'object' && 'algorithm' in key) {
+  if (typeof key === 'object' && key !== null && 'algorithm' in key) {
     throw new HllError(
       'foreign-hash',
       `this dialect uses a different hash function; pass the original key, not its ${key.algorithm} hash`,
