@@ -395,7 +395,27 @@ test.each([
   'Cache servers\nid weight\n',
   'Servers,\nname,notes\n',
   'Servers,\nServer name,Weight\n',
-])('the title and header %j are refused for having no nodes', async (stdin) => {
+  'name,host,port,weight,zone,notes\n',
+  'name,notes\n',
+  '"Owner";"Hostname"\r\n',
+  'name,,notes\n',
+  'host,port,address2\n',
+  'id,IPv4\n',
+  'Server name,IP address,Notes\n',
+  'id\tweight\tnotes\n',
+  'id weight notes\n',
+  'sep=|\nid|notes\n',
+  'name,notes\n,\n',
+])('the table %j is refused for having no nodes', async (stdin) => {
   const { code, err } = await dsys('ring nodes --nodes -', { stdin });
   expect([code, err]).toEqual([3, expect.stringContaining('there are no nodes')]);
+});
+
+test('a file with only the title of a column is refused', async () => {
+  const { code, err } = await dsys('ring nodes --nodes -', { stdin: 'hostname\n' });
+  expect([code, err]).toEqual([3, expect.stringContaining('may be the title of the column, or a node')]);
+});
+
+test.each(['web1,server', 'alpha,beta', 'weight,zone,alpha'])('the only line %j is a list of nodes', async (line) => {
+  expect((await read(`${line}\n`)).nodes).toEqual(line.split(',').map((id) => `${id} 1`));
 });

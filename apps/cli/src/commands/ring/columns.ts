@@ -31,6 +31,9 @@ export const isColumn = (cell: string): boolean => Object.hasOwn(COLUMNS, cell.t
 export const canBeNode = ([id = '', weight = '']: readonly string[]): boolean =>
   /^\S+$/.test(id) && !Number.isNaN(+weight);
 
+/** A digit is usual in an ID, and rare in a title, apart from "IPv4" and "IPv6". */
+export const hasDigit = (cells: readonly string[]): boolean => /(?<!ipv)\d/i.test(cells.join());
+
 /** Returns the lowercase column names of a header, and none for any other row. */
 export type NamesOf = (cells: readonly string[]) => readonly string[];
 

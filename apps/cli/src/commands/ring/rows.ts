@@ -2,7 +2,7 @@
 import { nodesOf, type Server } from '@dsys/hashring/compat';
 import { showText } from '../../shared/key.ts';
 import { checkNotPort, checkNotTitle } from './ambiguity.ts';
-import { COLUMNS, type Column, canBeNode, type Head, NO_HEAD, usedColumnsOf } from './columns.ts';
+import { COLUMNS, type Column, canBeNode, type Head, hasDigit, NO_HEAD, usedColumnsOf } from './columns.ts';
 import { checkNotErrorValue } from './error-values.ts';
 import type { Fail, Row } from './lines.ts';
 import { LINE_HINT, type Listing, weightOf } from './listing.ts';
@@ -28,7 +28,7 @@ export function addTable(listing: Listing, rows: readonly Row[], head: Head, fai
 export function addHeaderless(listing: Listing, rows: readonly Row[], fail: Fail): void {
   listing.format = 'lines of id [weight] [zone], without a header';
   const { where, cells } = rows[0]!;
-  if (rows.length > 1 && cells.length > 1 && !canBeNode(cells) && !/(?<!ipv)\d/i.test(cells.join())) {
+  if (rows.length > 1 && cells.length > 1 && !canBeNode(cells) && !hasDigit(cells)) {
     const hint = `The known names are ${Object.keys(COLUMNS).join(', ')}. ${LINE_HINT}`;
     throw fail(`${where}: this line looks like a header, but not every column has a known name`, hint);
   }
