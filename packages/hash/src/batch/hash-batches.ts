@@ -7,7 +7,7 @@ import type { Key } from '../keys/key.ts';
 import { ofRange } from '../xxhash/xxh64.ts';
 import { BATCH, BYTES, CAPACITY } from '../xxhash/xxh64-kernel.ts';
 import { hashKeys } from './hash-keys.ts';
-import { checkPacked, isPacked, notKeys, type PackedKeys } from './packed-keys.ts';
+import { checkPacked, isPacked, keysTypeError, type PackedKeys } from './packed-keys.ts';
 import { type Scratch, withScratch } from './scratch.ts';
 
 /**
@@ -45,12 +45,12 @@ export function hashBatches(keys: KeyBatch, visit: (lanes: Uint32Array, count: n
   if (typeof visit !== 'function') {
     throw withCode(new TypeError(`visit must be a function, got ${typeof visit}`), 'visit-type');
   }
-  if (typeof keys !== 'object' || keys === null || isUint8Array(keys)) throw notKeys(kind);
+  if (typeof keys !== 'object' || keys === null || isUint8Array(keys)) throw keysTypeError(kind);
   if (kind === 'BigUint64Array' || kind === 'BigInt64Array') return hashColumn(keys as BigUint64Array, visit);
   if (isPacked(keys)) return hashPacked(keys, visit);
 
   const iterate = (keys as Iterable<Key | HashedKey>)[Symbol.iterator];
-  if (typeof iterate !== 'function') throw notKeys(kind);
+  if (typeof iterate !== 'function') throw keysTypeError(kind);
 
   // Fast path: an array with the default iterator is read by index, without copying.
   if (Array.isArray(keys) && iterate === Array.prototype[Symbol.iterator]) return hashArray(keys, visit);

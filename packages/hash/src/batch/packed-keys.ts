@@ -37,7 +37,7 @@ const MAX_BYTES = 2 ** 32 - 1;
  */
 export function packKeys(keys: Iterable<string | Uint8Array>): PackedKeys {
   if (typeof keys !== 'object' || keys === null || isUint8Array(keys) || !(Symbol.iterator in keys)) {
-    throw notKeys(typeof keys);
+    throw keysTypeError(typeof keys);
   }
 
   const encoder = new TextEncoder();
@@ -126,7 +126,7 @@ const badOffsets = ({ length }: Uint8Array, got: string): RangeError =>
   );
 
 /** The error for a value that is not a collection of keys. */
-export const notKeys = (got: string): TypeError =>
+export const keysTypeError = (got: string): TypeError =>
   withCode(
     new TypeError(
       `keys must be an iterable of keys (not a single string or Uint8Array), a 64-bit typed array or packed keys, got ${got}`,
