@@ -3,7 +3,7 @@ import type { UndoLog } from '@dsys/codec';
 import { columnOf, ROW_STEP } from './row-hash.ts';
 import type { addPlain, Table } from './table.ts';
 
-/** Saves the whole table. Its `cells` are a new array afterward. */
+/** Saves the whole table. Its `cells` may be a new array afterward. */
 export function saveTable(log: UndoLog, table: Table): void {
   log.checkUnlocked();
   if (log.isCopy(table.cells)) return;

@@ -40,9 +40,9 @@ export interface CountMinMessage<S extends Transferable = Transferable> {
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
 export interface TransferableMessage<S extends Transferable = Transferable> {
-  /** The message to post. */
+  /** The first argument of `postMessage`. Pass it to `fromTransferable` in the receiving thread. */
   readonly message: CountMinMessage<S>;
-  /** The transfer list. */
+  /** The second argument of `postMessage`. Without it, the counters are copied. */
   readonly transfer: ArrayBufferLike[];
 }
 

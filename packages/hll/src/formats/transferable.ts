@@ -48,9 +48,9 @@ export interface UltraLogLogMessage {
 
 /** The arguments of `postMessage`: the message, and the buffers to transfer. */
 export interface TransferableMessage<M = HyperLogLogMessage> {
-  /** The message to post. */
+  /** The first argument of `postMessage`. Pass it to `fromTransferable` in the receiving thread. */
   readonly message: M;
-  /** The transfer list. */
+  /** The second argument of `postMessage`. Without it, the state is copied. */
   readonly transfer: ArrayBufferLike[];
 }
 

@@ -8,33 +8,43 @@ import { copyParts, type Parts } from './state.ts';
 /** The number of entries that `saveRegister` adds to a log. */
 export const ENTRIES_PER_REGISTER = 5;
 
-/** Returns the registers to use from now on, in which everything may change. */
-export const saveRegisters = (log: UndoLog, registers: Registers): Registers =>
-  log.copyOnce(registers, () => registers.clone());
+/** Saves all registers and the running estimate. `registers.bytes` may be a new array afterward. */
+export function saveRegisters(log: UndoLog, registers: Registers): void {
+  if (log.isCopy(registers.bytes)) return;
 
-/** Returns the registers to use from now on, in which the register at `index` may be raised. */
-export function saveRegister(log: UndoLog, registers: Registers, index: number): Registers {
-  if (log.isCopy(registers) || log.shouldCopy(registers.bytes.length)) return saveRegisters(log, registers);
+  registers.own();
+  saveEstimate(log, registers);
+  log.save(registers, 'bytes');
+  registers.bytes = log.copyArray(registers.bytes);
+}
+
+/** Saves the register at `index` and the running estimate. */
+export function saveRegister(log: UndoLog, registers: Registers, index: number): void {
+  if (log.shouldCopy(registers.bytes.length)) saveRegisters(log, registers);
+  if (log.isCopy(registers.bytes)) return;
 
   // Neither step changes an estimate. They come first, so that they are not repeated after each rollback.
   registers.own();
   if (registers.martingale >= 0) registers.sum();
+  saveEstimate(log, registers);
 
   const at = (6 * index) >>> 3;
   log.save(registers.bytes, at);
   log.save(registers.bytes, at + 1);
+}
+
+function saveEstimate(log: UndoLog, registers: Registers): void {
   log.save(registers, 'martingale');
   log.save(registers, 'coarse');
   log.save(registers, 'fine');
-  return registers;
 }
 
-/** Moves `parts` to a copy of its contents. The caller restores the fields of `parts` in a rollback. */
+/** Saves all contents of `parts`. The caller restores the fields of `parts` in a rollback. */
 export function saveParts(log: UndoLog, parts: Parts): void {
   const { hashes, tokens, registers } = parts;
   if (hashes !== null) parts.hashes = log.copyOnce(hashes, () => copyParts(parts).hashes!);
   if (tokens !== null) parts.tokens = log.copyOnce(tokens, () => copyParts(parts).tokens!);
-  if (registers !== null) parts.registers = saveRegisters(log, registers);
+  if (registers !== null) saveRegisters(log, registers);
 }
 
 /**
@@ -44,7 +54,7 @@ export function saveParts(log: UndoLog, parts: Parts): void {
 export function saveHash(log: UndoLog, parts: Parts, low: number, high: number): void {
   const { hashes, tokens, registers, precision } = parts;
   if (registers !== null) {
-    parts.registers = saveRegister(log, registers, high >>> (32 - precision));
+    saveRegister(log, registers, high >>> (32 - precision));
   } else if (log.shouldCopy(tokens?.table.length ?? 0)) {
     saveParts(log, parts);
   } else if (tokens !== null) {

@@ -156,12 +156,21 @@ export class UltraRegisters {
     });
   }
 
-  /** Like `clone`, but keeps the running sums, which may differ in their last bit from recomputed ones. */
-  exactCopy(): UltraRegisters {
-    const copy = this.clone();
-    copy.#coarse = this.#coarse;
-    copy.#fine = this.#fine;
-    return copy;
+  /** Saves all registers and the running estimate for a savepoint. `bytes` may be a new array afterward. */
+  saveAll(log: UndoLog): void {
+    if (log.isCopy(this.bytes)) return;
+
+    this.own();
+    const { bytes, martingale } = this;
+    const coarse = this.#coarse;
+    const fine = this.#fine;
+    log.onRollBack(() => {
+      this.bytes = bytes;
+      this.martingale = martingale;
+      this.#coarse = coarse;
+      this.#fine = fine;
+    });
+    this.bytes = log.copyArray(bytes);
   }
 
   /** Copies the bytes if they are a view of the caller's buffer. */
