@@ -20,7 +20,7 @@ export type SlowTier = 'extended' | 'long';
 export const IGNORED_FOLDERS: readonly string[] = ['node_modules', 'dist', 'fixture', 'vectors'];
 
 /** The tests against the latest release, which CI always runs. */
-const UPGRADES = /-0\.12\.0\.extended\.ts$/;
+const UPGRADES = /-latest\.extended\.ts$/;
 
 export const isMutationTest = (file: string): boolean => /(^|\/)test\/mutants[^/]*\.long\.ts$/.test(file);
 

@@ -7,7 +7,15 @@
  * installed checkout instead.
  */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -72,19 +80,16 @@ if (values.checkout !== undefined) {
 
 async function writeData(): Promise<void> {
   // The writers find the release's `dsys` and examples by relative paths, so their copies must be as deep as `test/`.
-  const scratch = mkdtempSync(join(tree, 'tests/released/scratch-'));
-  const folder = mkdtempSync(join(tmpdir(), 'release-data-'));
-  try {
-    for (const file of readdirSync(tests))
-      if (file.endsWith('.ts')) copyFileSync(join(tests, file), join(scratch, file));
-    const outfile = join(scratch, 'writer.mjs');
-    await build({ ...BUNDLING, entryPoints: [join(scratch, 'write-data.ts')], outfile });
-
-    run(process.execPath, [outfile, folder], tree);
-    await archiveData(LATEST, folder);
-  } finally {
-    for (const each of [scratch, folder]) rmSync(each, { recursive: true, force: true });
+  using scratch = mkdtempDisposableSync(join(tree, 'tests/released/scratch-'));
+  for (const file of readdirSync(tests).filter((name) => name.endsWith('.ts'))) {
+    copyFileSync(join(tests, file), join(scratch.path, file));
   }
+  const outfile = join(scratch.path, 'writer.mjs');
+  await build({ ...BUNDLING, entryPoints: [join(scratch.path, 'write-data.ts')], outfile });
+
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'release-data-'));
+  run(process.execPath, [outfile, folder.path], tree);
+  await archiveData(LATEST, folder.path);
 }
 
 async function writeBundle(): Promise<void> {

@@ -43,7 +43,7 @@ async function checkService({ closedLater, optionsOf }: ReleasedData, ledger: { 
   await expect(n2.call.deposit(-1)).rejects.toThrow('must not be negative');
   for (const member of [n2, n3]) expect(await member.read(toJson), member.id).toEqual(ledger);
   await n3.call.deposit(1);
-  expect(n3.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
+  expect(n3.status().formatLevel.active).toBeGreaterThanOrEqual(MIN_FORMAT_LEVEL);
   expect(await n2.query.balance()).toBe(ledger.balance + 1);
 
   const n1 = await start('n1');
@@ -60,7 +60,7 @@ async function checkKv({ closedLater, optionsOf }: ReleasedData, contents: unkno
   for (const kv of [n2, n3]) expect(await keysAndLeases(kv), kv.id).toEqual(contents);
   for (const stage of ['first', 'second', 'missed']) expect(await n3.tryLock(`${stage}/lock`), stage).toBeNull();
   const { revision } = await n3.put('new', '', { ttlSeconds: 600 });
-  expect(n3.status().formatLevel.active).toBe(MIN_FORMAT_LEVEL);
+  expect(n3.status().formatLevel.active).toBeGreaterThanOrEqual(MIN_FORMAT_LEVEL);
 
   const n1 = await start('n1');
   expect((await n1.get('new'))?.modRevision).toBe(revision);
@@ -83,7 +83,7 @@ async function checkShards({ closedLater, dirOf, optionsOf }: ReleasedData, cont
   const both = closedLater(db).at('ada', 'bob');
   expect(await both.read()).toEqual(contents);
   await both.append('new');
-  await until(() => [...n2, ...n3].every((member) => member.status().formatLevel.active === MIN_FORMAT_LEVEL));
+  await until(() => [...n2, ...n3].every((member) => member.status().formatLevel.active >= MIN_FORMAT_LEVEL));
 
   // Without n2, each shard needs n1 for a write.
   const n1 = await startMachine('n1');

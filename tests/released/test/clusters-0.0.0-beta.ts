@@ -62,7 +62,10 @@ export async function must<Result extends { readonly outcome: string }, Outcome 
   return result as Extract<Result, { outcome: Outcome }>;
 }
 
-/** Polls `check` until it returns a truthy value. The caller's timeout ends a wait that hangs. */
+/**
+ * Polls `check` until it returns a truthy value. The caller's timeout ends a wait that hangs. Unlike `vi.waitFor`, it also works
+ * in the writers of samples, which run outside Vitest.
+ */
 export async function until<T>(check: () => T | undefined | false | Promise<T | undefined | false>): Promise<T> {
   for (;;) {
     const result = await check();

@@ -88,6 +88,9 @@ export function valueOfEveryType(): unknown {
   };
 }
 
+const isTemporal = (value: object): value is { toString(options: object): string } =>
+  Object.prototype.toString.call(value).startsWith('[object Temporal.');
+
 /** Converts a value to JSON that distinguishes all the types above, and the order of keys in a `Map` or `Set`. */
 export function toJson(value: unknown): unknown {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
@@ -96,6 +99,7 @@ export function toJson(value: unknown): unknown {
   if (typeof value !== 'object') return `${typeof value} ${value}`;
   if (value instanceof Date) return `Date ${value.toISOString()}`;
   if (Array.isArray(value)) return value.map(toJson);
+  if (isTemporal(value)) return `${value.constructor.name} ${value.toString({ calendarName: 'always' })}`;
   if (Symbol.iterator in value) return { [value.constructor.name]: Array.from(value as Iterable<unknown>, toJson) };
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, toJson(each)]));
 }

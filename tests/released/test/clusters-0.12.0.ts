@@ -160,18 +160,14 @@ const CALLS: readonly Call[] = [
   ['writeToHeirs', 'heirs, succeeded', false],
   ['writeToHeirs', 'heirs, failed', true],
   ['returnInstant'],
+  ['readTimeWithoutZone'],
+  ['storeInstant'],
 ];
 
-/** Without transactions, `Temporal.Now` reads the member's own clock, and nothing keeps an instant out of the state. */
-const CALLS_IN_TRANSACTIONS: readonly Call[] = [['readTimeWithoutZone'], ['storeInstant']];
-
 /** Makes all calls, and returns their outcomes. */
-export async function callEdgeCases(
-  call: Record<keyof Commands, (...args: never[]) => Promise<unknown>>,
-  hasTransactions: boolean,
-) {
+export async function callEdgeCases(call: Record<keyof Commands, (...args: never[]) => Promise<unknown>>) {
   const outcomes: string[] = [];
-  for (const [command, ...args] of hasTransactions ? [...CALLS, ...CALLS_IN_TRANSACTIONS] : CALLS) {
+  for (const [command, ...args] of CALLS) {
     const outcome = await call[command](...(args as never[])).then(() => 'ok', String);
     outcomes.push(`${command}(${args.join(', ')}): ${outcome}`);
   }

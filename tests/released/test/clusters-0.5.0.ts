@@ -36,7 +36,7 @@ function visit(visits: Visits, ...names: string[]): Visits['sketches'] {
 function contents({ latest, sketches }: Visits) {
   const names: string[] = [];
   for (let each = latest; each !== null; each = each.previous) names.push(each.name);
-  return { names, sketches: sketches.map((sketch) => Buffer.from(sketch.toBytes()).toString('hex')) };
+  return { names, sketches: sketches.map((sketch) => sketch.toBytes().toHex()) };
 }
 
 /** Registered types occur in the state, an argument and a result. Each visit makes the state one level deeper. */

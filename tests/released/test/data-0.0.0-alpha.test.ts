@@ -1,21 +1,22 @@
 /** The current code recovers all data from directories that a killed process of release 0.0.0-alpha left behind. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeCommand, withSessions } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import { memoryNetwork } from '@dsys/transport';
 import { openLog } from '@dsys/wal/file';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { extractCluster } from './archive.ts';
 import { decode, encode, Store } from './json-store.ts';
 
 let folder: string;
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'released-data-'));
+beforeEach(async ({ onTestFinished }) => {
+  const { path, remove } = await mkdtempDisposable(join(tmpdir(), 'released-data-'));
+  folder = path;
+  onTestFinished(() => remove());
 });
-afterEach(() => rm(folder, { recursive: true, force: true }));
 
 test('a compacted log recovers its snapshot and every record since the compaction', async () => {
   await extractCluster('0.0.0-alpha', 'log', folder);

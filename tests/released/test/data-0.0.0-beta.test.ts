@@ -1,6 +1,6 @@
 /** The current code recovers all data from the directories and backups that release 0.0.0-beta wrote. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeCommand, withSessions } from '@dsys/core/sessions';
@@ -51,15 +51,16 @@ let folder: string;
 let network: MemoryNetwork;
 let running: Closable[];
 let warn: MockInstance;
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'released-data-'));
+beforeEach(async ({ onTestFinished }) => {
+  const { path, remove } = await mkdtempDisposable(join(tmpdir(), 'released-data-'));
+  folder = path;
   network = memoryNetwork();
   running = [];
   warn = vi.spyOn(console, 'warn');
+  onTestFinished(() => remove());
 });
 afterEach(async () => {
   await Promise.all(running.map((node) => node.close()));
-  await rm(folder, { recursive: true, force: true });
   const warnings = [...warn.mock.calls];
   warn.mockRestore();
   expect(warnings).toEqual([]);

@@ -92,8 +92,8 @@ export function testSamples(data: ReleasedData): void {
     const { connect, restore, startAll } = pbftClusterIn(data);
 
     async function expectVisits(sample: string, cluster?: ClusterFile): Promise<void> {
-      // The members do not consent to an upgrade, so version 4 must come from the stored data.
-      const members = await startAll(cluster, { maxFormatVersion: 3 });
+      // An upgrade needs the consent of n4, so version 4 must come from the stored data.
+      const members = await startAll(cluster, THREE);
       const { call, query } = await connect('alice', cluster);
       const expected = await recorded<{ names: string[] }>(sample);
       expect(await query.contents()).toEqual(expected);

@@ -10,21 +10,28 @@ import { FORMAT_LEVEL, PBFT_VERSION } from './levels.ts';
 import type { ReleasedData } from './released-data.ts';
 import { NAMES } from './standard-clusters.ts';
 
-/** Returns code whose failing command changes no instance. Its replay shows that the checksums cover such a change. */
-function withUndoneInstances(): ReturnType<typeof edgeCases> {
+/**
+ * Returns code whose failing command has the effect of the other rules on instances. Its replay shows that the checksums cover
+ * such a change.
+ *
+ * @param hasFullUndo - Whether the log's own rules undo the changes to instances.
+ */
+function withOtherRules(hasFullUndo: boolean): ReturnType<typeof edgeCases> {
   const definition = edgeCases();
   const { changeInstances } = definition.commands;
   definition.commands.changeInstances = (state, key, isFailing) => {
-    if (isFailing) throw new Error('on purpose');
+    if (isFailing && !hasFullUndo) throw new Error('on purpose');
     changeInstances(state, key, false);
+    if (isFailing) state.seen.pop();
   };
   return definition;
 }
 
-export function testEdgeCases(data: ReleasedData): void {
+/** `levels` and `versions` end the names of the samples, such as `7` or `7-to-8`. */
+export function testEdgeCases(data: ReleasedData, levels: readonly string[], versions: readonly string[]): void {
   const { closedLater, dirOf, optionsOf, recorded, unpackCluster } = data;
 
-  describe.each(PROTOCOLS.flatMap((protocol) => [6, 7].map((level) => ({ protocol, level }))))(
+  describe.each(PROTOCOLS.flatMap((protocol) => levels.map((level) => ({ protocol, level }))))(
     'a log of $protocol at level $level',
     ({ protocol, level }) => {
       const sample = `${protocol}-edge-cases-level-${level}`;
@@ -37,7 +44,9 @@ export function testEdgeCases(data: ReleasedData): void {
         expect(contentsOfEdgeCases(replay.state)).toEqual(await recorded(`${sample}/contents`));
         expect(replay.unverifiedCommands).toBe(0);
 
-        await expect(replayData({ path: dirOf('n1'), definition: withUndoneInstances() })).rejects.toThrow('checksum');
+        await expect(replayData({ path: dirOf('n1'), definition: withOtherRules(Number(level) >= 8) })).rejects.toThrow(
+          'checksum',
+        );
       });
 
       test('opens whole without n1, and keeps its state after the rise to the newest level', async () => {
@@ -58,7 +67,7 @@ export function testEdgeCases(data: ReleasedData): void {
     },
   );
 
-  describe.each([4, 5])('a log of PBFT at version %i', (version) => {
+  describe.each(versions)('a log of PBFT at version %s', (version) => {
     const sample = `pbft-edge-cases-version-${version}`;
     function own(name: string) {
       const { dir, log } = optionsOf(NAMES.pbft, name, []);
@@ -89,7 +98,9 @@ export function testEdgeCases(data: ReleasedData): void {
 
     test('has checksums that other rules would not match', async () => {
       await unpackCluster(sample);
-      await expect(start('n1', withUndoneInstances())).rejects.toMatchObject({ code: 'replay-mismatch' });
+      await expect(start('n1', withOtherRules(Number(version) >= 6))).rejects.toMatchObject({
+        code: 'replay-mismatch',
+      });
       data.takeErrors(); // The member logs why it has stopped.
     });
   });

@@ -4,9 +4,7 @@
  */
 
 /** The documented names that no longer exist. */
-export const REMOVED_NAMES: readonly RegExp[] = [/StartupFailed.*="peer-too-old"$/];
+export const REMOVED_NAMES: readonly RegExp[] = [];
 
 /** The frozen programs that need an upgrade step, by their path in the archive. It is applied when they are unpacked. */
-export const UPGRADE_STEPS: Readonly<Record<string, readonly [before: RegExp, after: string]>> = {
-  'examples/key-value/profile.ts': [/'rome'\] }/, "'rome'], resolve: ([first]) => first! }"],
-};
+export const UPGRADE_STEPS: Readonly<Record<string, readonly [before: RegExp, after: string]>> = {};

@@ -15,8 +15,6 @@ export async function writePausedAlarm(protocol: Protocol): Promise<void> {
   const members = await Promise.all(THREE.map(start));
   const n1 = members[0]!;
 
-  // A new cluster's first call waits for level 7, which the pause needs.
-  await n1.call.expire();
   await n1.pauseAlarm();
   await n1.call.hold('A1');
   for (const member of members) await member.query.seats();

@@ -1,6 +1,6 @@
 /** The fixture of tests that restart a release's clusters at their recorded addresses. */
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,14 +32,15 @@ export function useReleasedData(release: Release) {
   let folder: string;
   let running: { close(): Promise<unknown> }[];
   let errors: string[];
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'released-data-'));
+  beforeEach(async ({ onTestFinished }) => {
+    const { path, remove } = await mkdtempDisposable(join(tmpdir(), 'released-data-'));
+    folder = path;
     running = [];
     errors = [];
+    onTestFinished(() => remove());
   });
   afterEach(async () => {
     await Promise.all(running.map((node) => node.close()));
-    await rm(folder, { recursive: true, force: true });
     expect(errors).toEqual([]);
   });
 

@@ -15,8 +15,8 @@ export function pbftClusterIn({ backup, closedLater, dirOf, optionsOf, recorded 
     const { dir, log } = optionsOf('pbft', name, []);
     return { cluster, dir, log };
   };
-  const startAll = (cluster?: Cluster, more = {}) =>
-    Promise.all(FOUR.map((id) => pbft.replicate({ ...PBFT_MEMBER, ...own(id, cluster), ...more }).then(closedLater)));
+  const startAll = (cluster?: Cluster, ids = FOUR) =>
+    Promise.all(ids.map((id) => pbft.replicate({ ...PBFT_MEMBER, ...own(id, cluster) }).then(closedLater)));
   const connect = (name: string, cluster?: Cluster) =>
     pbft.connect({ definition: PBFT_VISITS, ...own(name, cluster), timeoutMs: NO_TIMEOUT_MS }).then(closedLater);
 

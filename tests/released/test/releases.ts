@@ -15,15 +15,23 @@ export type Release =
   | '0.10.0'
   | '0.11.0'
   | '0.11.10'
-  | '0.12.0';
+  | '0.12.0'
+  | '0.13.0';
 
 /** The only release whose code is frozen too. */
-export const LATEST: Release = '0.12.0';
-export const LATEST_COMMIT = 'bb70c458a';
+export const LATEST: Release = '0.13.0';
+export const LATEST_COMMIT = 'e1c79191c';
 
 /** The highest format level of the latest release, and its highest format version of PBFT. */
-export const RELEASED_LEVEL = 7;
-export const RELEASED_PBFT_VERSION = 5;
+export const RELEASED_LEVEL = 8;
+export const RELEASED_PBFT_VERSION = 6;
+
+/** The lower levels, and versions of PBFT with transactions, at which an option can hold a cluster of the latest release. */
+export const HELD_LEVELS: readonly number[] = [7];
+export const HELD_PBFT_VERSIONS: readonly number[] = [5];
+
+/** Number of runnable programs in the latest release's docs. */
+export const PAGE_PROGRAMS = 318;
 
 const VECTORS = join(import.meta.dirname, 'vectors');
 

@@ -1,5 +1,5 @@
 /** `replayData` on the directories and backups of release 0.1.0. */
-import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as paxos from '@dsys/paxos/service';
@@ -15,8 +15,8 @@ const timesIn = (folder: string) =>
 
 /** Returns the path of a copy of a backup, or of the directory of n1. */
 async function copyOf(name: string): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'replay-data-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { path: folder, remove } = mkdtempDisposableSync(join(tmpdir(), 'replay-data-'));
+  onTestFinished(remove);
   if (name.endsWith('.backup')) writeFileSync(join(folder, 'n1'), contentsOf(name));
   else await extractCluster('0.1.0', name, folder);
   return join(folder, 'n1');

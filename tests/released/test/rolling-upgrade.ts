@@ -9,25 +9,28 @@ import { freeAddresses } from './addresses.ts';
 import { apis, type Version } from './apis.ts';
 import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
 import { SEGMENT_BYTES } from './clusters-0.1.0.ts';
-import { RELEASED_LEVEL } from './releases.ts';
 
 /** What a member runs. */
 interface Deployment {
   readonly version: Version;
   /** Whether the application has a second version of its command. */
   readonly hasNewCommand?: boolean;
-  /** Whether an option keeps the cluster at the release's format level. */
-  readonly isHeld?: boolean;
+  /** The format level, or PBFT's version, above which an option keeps the cluster from rising. */
+  readonly heldAt?: number;
 }
 
-/** Returns the option with which a member of a service holds the format level. */
-export const levelOptionOf = ({ isHeld }: Deployment) => (isHeld ? { maxFormatLevel: RELEASED_LEVEL } : {});
+type Restart = readonly [id: string, deployment: Deployment];
 
-/** The restarts of a cluster that the release has created, in order. */
-export type Plan = readonly (readonly [id: string, deployment: Deployment])[];
+/** The life of a cluster that the release creates. */
+export interface Plan {
+  /** The level at which the initial members hold the cluster. */
+  readonly foundedAt?: number;
+  readonly restarts: readonly Restart[];
+}
 
 /** Returns the steps that restart these members in turn. */
-export const restartEach = (ids: readonly string[], deployment: Deployment): Plan => ids.map((id) => [id, deployment]);
+export const restartEach = (ids: readonly string[], deployment: Deployment): Restart[] =>
+  ids.map((id) => [id, deployment]);
 
 /** Pause between the operations of a worker. It bounds the amount of data that each step verifies. */
 const THINK_MS = 200;
@@ -83,8 +86,8 @@ export class RollingUpgrade<M extends Member> {
   private readonly plan: Plan;
   private readonly scenario: Scenario<M>;
   private readonly workers = new Set<Worker>();
-  /** The members that keep the format level from rising, by their latest deployment. */
-  private readonly holders = new Set<string>();
+  /** The latest deployment of each member, also of one that is down. */
+  private readonly deployments = new Map<string, Deployment>();
   /** Logged errors, members that stopped by themselves, and failed operations. */
   private readonly problems: unknown[] = [];
 
@@ -99,7 +102,7 @@ export class RollingUpgrade<M extends Member> {
     });
     if (scenario.prepare) await scenario.prepare(cluster.folder);
     else await Promise.all(ids.map((id) => createLog('released', join(cluster.folder, id))));
-    await Promise.all(ids.map((id) => cluster.startMember(id, { version: 'released' })));
+    await Promise.all(ids.map((id) => cluster.startMember(id, { version: 'released', heldAt: plan.foundedAt })));
     return cluster;
   }
 
@@ -119,7 +122,7 @@ export class RollingUpgrade<M extends Member> {
   async run(afterStep: (restarted: M) => Promise<void>, whileDown?: () => Promise<void>): Promise<void> {
     await this.expectFormatLevel();
     await this.awaitProgress();
-    for (const [id, deployment] of this.plan) {
+    for (const [id, deployment] of this.plan.restarts) {
       await this.stopMember(id);
       await this.awaitProgress();
       await whileDown?.();
@@ -156,16 +159,14 @@ export class RollingUpgrade<M extends Member> {
     this.expectNoProblems();
   }
 
-  /** Whether all members run the current code without holding the format level. */
-  get mayRise(): boolean {
-    return this.holders.size === 0;
-  }
-
   /** Waits until all running members have reached the expected format level, and fails if one has a higher level. */
   async expectFormatLevel(): Promise<void> {
     const { formatLevel } = this.scenario;
     if (formatLevel === undefined) return;
-    const expected = this.mayRise ? formatLevel.current : formatLevel.released;
+
+    const expected = Math.min(
+      ...this.deployments.values().map(({ version, heldAt }) => heldAt ?? formatLevel[version]),
+    );
     for (const [id, member] of this.members) {
       await this.until(() => formatLevel.of(member) >= expected);
       expect(formatLevel.of(member), id).toBe(expected);
@@ -183,9 +184,8 @@ export class RollingUpgrade<M extends Member> {
   }
 
   private async startMember(id: string, deployment: Deployment): Promise<void> {
-    const { version, isHeld } = deployment;
-    if (version === 'released' || isHeld) this.holders.add(id);
-    else this.holders.delete(id);
+    const { version } = deployment;
+    this.deployments.set(id, deployment);
 
     const member = await this.scenario.start(deployment, {
       name: 'upgrade',

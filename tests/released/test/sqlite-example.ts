@@ -49,17 +49,12 @@ export function spawnMember({ node, example, id, dir }: MemberOptions) {
   const http = new URL(`http://${addressOf('sqlite', `n${THREE.indexOf(id) + 4}`)}`);
   const MEMBERS = THREE.map((each) => `${each}=${addressOf('sqlite', each)}`).join();
   const env = { ...process.env, NODE_ID: id, MEMBERS, DATA_DIR: dir, HTTP_PORT: http.port };
-  // The imports of a frozen example end in `.js`, which only tsx resolves to its sources.
-  const child = spawn(
-    node,
-    ['--conditions=@dsys/source', '--import', import.meta.resolve('tsx'), join(example, 'node.ts')],
-    {
-      cwd: ROOT,
-      env,
-      // The member stops when the IPC channel closes, so it cannot outlive this process.
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    },
-  );
+  const child = spawn(node, ['--conditions=@dsys/source', join(example, 'node.ts')], {
+    cwd: ROOT,
+    env,
+    // The member stops when the IPC channel closes, so it cannot outlive this process.
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
   const ended = once(child, 'exit');
   let stderr = '';
   child.stderr!.on('data', (chunk) => (stderr += chunk));

@@ -8,7 +8,7 @@ import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
 import { LISTS } from './clusters-0.4.0.ts';
 import { FORMAT_LEVEL } from './levels.ts';
 import { RELEASED_LEVEL } from './releases.ts';
-import { createLog, levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
+import { createLog, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
 
 /** Each of the three machines runs a member of both shards, and every call is a transaction across the shards. */
 export async function checkShards(plan: Plan): Promise<void> {
@@ -23,7 +23,7 @@ export async function checkShards(plan: Plan): Promise<void> {
           if (!existsSync(dir)) await createLog('released', dir);
           return replicateShard(defineSharded(LISTS), {
             ...options,
-            ...levelOptionOf(deployment),
+            maxFormatLevel: deployment.heldAt,
             shards,
             shard,
             dir,
@@ -65,15 +65,18 @@ export async function checkShards(plan: Plan): Promise<void> {
       return ada!;
     });
   }
+  const allMembers = () => [...cluster.members.values()].flatMap(({ members }) => members);
   async function expectLists(): Promise<void> {
     for (const [name, read] of readers) await writes.expectStored(name, read);
-    for (const member of [...cluster.members.values()].flatMap(({ members }) => members))
+    for (const member of allMembers())
       expect(member.health().warnings.map(({ code }) => code)).not.toContain('diverged');
   }
   await cluster.run(async ({ members }) => {
     // The version that this machine runs next starts from these snapshots.
     await Promise.all(members.map((member) => member.snapshot()));
     await expectLists();
+    // It rejects on a member whose checksum differs from the majority's.
+    for (const member of allMembers()) await member.checkState();
   });
   await cluster.stopLoad();
   await expectLists();

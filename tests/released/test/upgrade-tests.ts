@@ -10,7 +10,7 @@ import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.ts';
 import { Tally } from './clusters-0.12.0.ts';
 import { FORMAT_LEVEL } from './levels.ts';
 import { RELEASED_LEVEL } from './releases.ts';
-import { levelOptionOf, type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
+import { type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
 
 type Replicate = Api['replicateOnRaft'];
 
@@ -115,7 +115,7 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
         apis[deployment.version],
         protocol,
       )({
-        ...levelOptionOf(deployment),
+        maxFormatLevel: deployment.heldAt,
         ...applicationWith(apis[deployment.version], 1, ...(deployment.hasNewCommand ? [2] : [])),
         ...options,
         clientSecret,
@@ -150,7 +150,11 @@ export async function checkService(plan: Plan, protocol: Protocol): Promise<void
     }
   }
 
-  await upgradeLog(cluster, expectLists);
+  await upgradeLog(cluster, async () => {
+    await expectLists();
+    // It rejects on a member whose checksum differs from the majority's.
+    for (const member of cluster.members.values()) await member.checkState();
+  });
   const n1 = cluster.members.get('n1')!;
   await cluster.until(() => n1.read(({ versions }) => versions.endsWith('2')));
   await cluster.stopLoad();
@@ -249,7 +253,7 @@ export async function checkKv(plan: Plan): Promise<void> {
       const { version } = deployment;
       const member = await apis[version].openKv({
         ...options,
-        ...levelOptionOf(deployment),
+        maxFormatLevel: deployment.heldAt,
         nodeOptions: NO_RETAINED_LOG,
       });
       await apis[version].serveEtcd(member, { listen: endpoints[options.id]! });

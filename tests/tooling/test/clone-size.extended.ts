@@ -11,8 +11,8 @@ async function packedBytes(tree: string): Promise<number> {
   return Number(stdout);
 }
 
-test('the frozen releases take less than 3 MB of a clone', async () => {
-  expect(await packedBytes(RELEASES)).toBeLessThan(3_000_000);
+test('the frozen releases take less than 4 MB of a clone', async () => {
+  expect(await packedBytes(RELEASES)).toBeLessThan(4_000_000);
 });
 
 test('the rest of the latest commit takes less than 11 MB', async () => {

@@ -70,7 +70,6 @@ test.each([
   onTestFinished(cluster.close);
 
   async function run(): Promise<void> {
-    // Before the first large incarnation, a leader of the release asks the joining node whether it can read one.
     const n1 = await cluster.start('n1', own, ['n1']);
     for (const [i, id] of ['n2', 'n3'].entries()) {
       await n1.members.add(id, id);

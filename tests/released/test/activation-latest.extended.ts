@@ -10,8 +10,6 @@ const IDS = ['n1', 'n2', 'n3'];
 const FIRST = { state: { count: 0, cache: ['x'] }, commands: { add: (state) => ++state.count } };
 const CLEARING = { ...FIRST, stateVersion: 2, previous: FIRST, migrate: (state) => ({ ...state, cache: [] }) };
 const DECLARING = { ...CLEARING, discards: { 2: ['state.cache'] } };
-/** Only current members detect this loss. */
-const DROPPING = { ...CLEARING, state: { count: 0 }, migrate: ({ count }) => ({ count }) };
 
 describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol) => {
   /** Starts released members, and returns them with a function that replaces one. */
@@ -46,20 +44,5 @@ describe.each(['replicateOnRaft', 'replicateOnPaxos'] as const)('%s', (protocol)
     expect(await members[2].activate()).toMatchObject({ stateVersion: 2 });
     for (const member of members) expect(await member.read((state) => state)).toEqual({ count: 1, cache: [] });
     await Promise.all(members.map((member) => member.checkState()));
-  });
-
-  test('a current member holds a migration that drops a field, but accepts it once released ones have activated it', async () => {
-    const { members, deploy } = await cluster();
-    await deploy(0, 'current', DROPPING);
-    for (const i of [1, 2]) await deploy(i, 'released', DROPPING);
-    await expect(members[2].activate()).rejects.toThrow('state.cache (missing)');
-    expect(await members[0].call.add()).toBe(1);
-
-    await deploy(0, 'released', DROPPING);
-    expect(await members[2].activate()).toMatchObject({ stateVersion: 2 });
-
-    await deploy(0, 'current', DROPPING);
-    expect(await members[0].read((state) => state)).toEqual({ count: 1 });
-    await members[0].checkState();
   });
 });

@@ -2,7 +2,6 @@
  * The rules of transactions depend on the format level. At the latest release's level, the current code must follow that
  * release's rules, also for commands that depend on their details.
  */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -10,15 +9,23 @@ import { freeAddresses } from './addresses.ts';
 import { apis, type Version } from './apis.ts';
 import { frozenFile } from './archive.ts';
 import { FOUR, NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
-import { PROTOCOLS } from './clusters-0.1.0.ts';
+import { PROTOCOLS, toJson } from './clusters-0.1.0.ts';
 import { callEdgeCases, edgeCases } from './clusters-0.12.0.ts';
-import { FORMAT_LEVEL, PBFT_VERSION } from './levels.ts';
+import { DIARY, temporalValues } from './clusters-0.13.0.ts';
+import { FORMAT_LEVEL } from './levels.ts';
 import { LATEST, RELEASED_LEVEL, RELEASED_PBFT_VERSION } from './releases.ts';
 import { createLog } from './rolling-upgrade.ts';
+import { stopAbruptly } from './stop-abruptly.ts';
 import { prepareUnused, unusedClusterFile } from './unused-pbft.ts';
 import { replicateOf } from './upgrade-tests.ts';
 
 const outcomesOf = (sample: string): string[] => JSON.parse(`${frozenFile(LATEST, `${sample}/outcomes.json`)}`);
+
+/** Returns the contents that the release recorded, apart from those that depend on the time. */
+function contentsOf(sample: string): object {
+  const { seen: _, ...contents } = JSON.parse(`${frozenFile(LATEST, `${sample}/contents.json`)}`);
+  return contents;
+}
 
 /** Whether each call failed. A member may add advice to the text of an error. */
 const failuresIn = (outcomes: readonly string[]): string[] =>
@@ -29,14 +36,9 @@ function closedLater<T extends { close(): Promise<void> }>(resource: T): T {
   return resource;
 }
 
-/** Stops a member without the snapshot that `close()` takes, so that its next start replays the whole log. */
-async function stopAbruptly(member: { readonly node: { close(): Promise<void> }; close(): Promise<void> }) {
-  await member.node.close();
-  await member.close();
-}
-
 describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
-  const expected = failuresIn(outcomesOf(`${protocol}-edge-cases-level-${RELEASED_LEVEL}`));
+  const sample = `${protocol}-edge-cases-level-${RELEASED_LEVEL}`;
+  const expected = failuresIn(outcomesOf(sample));
 
   async function setUp(ids: readonly string[]) {
     const [folder, members] = [newFolder('released-transactions-'), await freeAddresses(ids)];
@@ -47,7 +49,7 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
       const own = { ...edgeCases(apis[version]), id, dir: join(folder, id) };
       return replicateOf(apis[version], protocol)({ ...common, ...own, ...options }).then(closedLater);
     }
-    return { folder, start };
+    return { start };
   }
 
   test.each([
@@ -58,54 +60,38 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     const members = await Promise.all(THREE.map((id, i) => start(id, versions[i]!)));
     const n1 = members[0]!;
 
-    expect(failuresIn(await callEdgeCases(n1.call, true))).toEqual(expected);
-    await n1.checkState();
+    expect(failuresIn(await callEdgeCases(n1.call))).toEqual(expected);
+    for (const member of members) await member.checkState();
     const contents = await n1.query.contents();
-    expect(contents).toMatchObject({ account: { balance: 1_201 } });
+    expect(contents).toMatchObject(contentsOf(sample));
     for (const member of members) {
       expect(await member.query.contents(), member.id).toEqual(contents);
       expect(member.status().formatLevel.active, member.id).toBe(RELEASED_LEVEL);
     }
   });
 
-  test('a mixed cluster refuses Temporal values as the release does, and stores them after the rise', async ({
-    skip,
-  }) => {
-    skip(!globalThis.Temporal, 'this build of Node.js has no Temporal');
-    const day = () => new Temporal.PlainDate(2030, 1, 31);
-    const commands = {
-      store: (state: { due?: unknown }, due = day()) => void (state.due = due),
-      echo: () => day(),
-      clone: () => void structuredClone(day()),
-    };
+  test('members of both versions read the Temporal values that the other has stored', async () => {
     const { start } = await setUp(THREE);
-    const startWith = (id: string, version: Version) => start(id, version, { state: {}, commands, queries: {} });
-    const [n1, , released] = await Promise.all(THREE.map((id) => startWith(id, id === 'n3' ? 'released' : 'current')));
-    const [call, releasedCall] = [n1!.call, released!.call];
+    const startWith = (id: string, version: Version) => start(id, version, { ...DIARY, types: {} });
+    const members = await Promise.all(THREE.map((id) => startWith(id, id === 'n3' ? 'released' : 'current')));
 
-    for (const name of Object.keys(commands)) {
-      const { message } = await releasedCall[name]().catch((error: Error) => error);
-      expect(message).toContain('an instance of PlainDate');
-      await expect(call[name]()).rejects.toMatchObject({ message });
+    for (const { call } of members) expect(toJson(await call.note(temporalValues()))).toEqual(toJson(temporalValues()));
+
+    const entries = toJson(await members[0]!.query.entries());
+    for (const member of members) {
+      await member.checkState();
+      expect(toJson(await member.query.entries()), member.id).toEqual(entries);
     }
-    await expect(call.store(day())).rejects.toMatchObject({ name: 'NotApplied' });
-    await n1!.checkState();
-
-    await stopAbruptly(released!);
-    const n3 = await startWith('n3', 'current');
-    await until(() => n1!.status().formatLevel.active === FORMAT_LEVEL);
-    await call.store(day());
-    expect(await n3.read((state) => String(state.due))).toBe('2030-01-31');
   });
 
-  test('a cluster with one founder of the release rises once that is upgraded, and keeps its state', async () => {
+  test('a cluster with one founder of the release keeps its state when that is upgraded', async () => {
     const { start } = await setUp(THREE);
     const [n1, n2, released] = await Promise.all([
       start('n1', 'current'),
       start('n2', 'current'),
       start('n3', 'released'),
     ]);
-    await callEdgeCases(released.call, true);
+    await callEdgeCases(released.call);
     const contents = await released.query.contents();
 
     await stopAbruptly(released);
@@ -115,29 +101,17 @@ describe.each(PROTOCOLS)('replicate() on %s', (protocol) => {
     for (const member of [n1, n2, n3]) expect(await member.query.contents(), member.id).toEqual(contents);
   });
 
-  test('the release replays a log that the current code has written at its level', async () => {
+  // The current code has no newer level. Once it has, hold the level here, and test that the release refuses the new one.
+  test.each(['log', 'snapshot'])('the release reads a %s that the current code has written', async (form) => {
     const { start } = await setUp(['n1']);
-    const current = await start('n1', 'current', { maxFormatLevel: RELEASED_LEVEL });
-    expect(failuresIn(await callEdgeCases(current.call, true))).toEqual(expected);
+    const current = await start('n1', 'current');
+    expect(failuresIn(await callEdgeCases(current.call))).toEqual(expected);
     const contents = await current.query.contents();
     await current.checkState();
-    await stopAbruptly(current);
+    await (form === 'log' ? stopAbruptly(current) : current.close());
 
     // A sole member whose replay differs from a recorded checksum refuses to start.
     expect(await (await start('n1', 'released')).query.contents()).toEqual(contents);
-  });
-
-  test.each(['log', 'snapshot'])('after the rise, the release refuses the %s, and leaves it intact', async (form) => {
-    const { folder, start } = await setUp(['n1']);
-    const current = await start('n1', 'current');
-    await until(() => current.status().formatLevel.active === FORMAT_LEVEL);
-    await current.call.deposit(1, false);
-    await (form === 'log' ? stopAbruptly(current) : current.close());
-
-    await expect(start('n1', 'released')).rejects.toThrow(`this release supports only levels up to ${RELEASED_LEVEL}`);
-    // The release may reject its start before it has unlocked the directory.
-    await until(() => !existsSync(join(folder, 'n1', 'lock')));
-    expect(await (await start('n1', 'current')).query.contents()).toMatchObject({ account: { balance: 1 } });
   });
 });
 
@@ -170,14 +144,15 @@ describe('PBFT', () => {
       const members = await Promise.all(FOUR.map((id, i) => start(id, i % 2 === 0 ? own : other)));
       const db = await connect(other);
 
-      const expected = failuresIn(outcomesOf(`pbft-edge-cases-version-${RELEASED_PBFT_VERSION}`));
+      const sample = `pbft-edge-cases-version-${RELEASED_PBFT_VERSION}`;
+      const expected = failuresIn(outcomesOf(sample));
       // The sample's last outcome is that of a query.
-      expect(failuresIn(await callEdgeCases(db.call, true))).toEqual(expected.slice(0, -1));
+      expect(failuresIn(await callEdgeCases(db.call))).toEqual(expected.slice(0, -1));
       await db.query.changeInstancesInQuery('in a query');
 
       const slot = Math.max(...members.map(({ node }) => node.status().executed));
       await until(async () => {
-        expect(await db.query.contents()).toMatchObject({ account: { balance: 1_201 }, tally: 3 });
+        expect(await db.query.contents()).toMatchObject(contentsOf(sample));
         return members.every(({ node }) => node.status().stable >= slot);
       });
       for (const member of members) {
@@ -190,7 +165,7 @@ describe('PBFT', () => {
     const { connect, start } = await setUp(64);
     await Promise.all(THREE.map((id) => start(id, 'current')));
     const db = await connect('released');
-    await expect(db.call.deposit(10, true)).rejects.toMatchObject({
+    await expect(db.call.deposit(10)).rejects.toMatchObject({
       name: 'NotApplied',
       message: expect.stringContaining('n4'),
     });
@@ -201,24 +176,18 @@ describe('PBFT', () => {
     expect(await db.query.contents()).toMatchObject({ account: { balance: 1 } });
   });
 
+  // The current code has no newer version. Once it has, hold the version here, and test that the release refuses the new one.
   test.each([
     ['log', 64],
     ['checkpoint', 2],
-  ])('after the rise, the release refuses the %s, and leaves it intact', async (_, checkpointSlots) => {
+  ])('the release reads a %s that the current code has written', async (_, checkpointSlots) => {
     const { connect, start } = await setUp(checkpointSlots);
     const members = await Promise.all(FOUR.map((id) => start(id, 'current')));
-    await until(() => members.every(({ formatVersion }) => formatVersion === PBFT_VERSION));
     const db = await connect('released');
     for (let i = 0; i < 6; i++) await db.call.deposit(1, false);
 
-    await members[3]!.close();
-    await expect(start('n4', 'released')).rejects.toThrow(
-      `records of version ${PBFT_VERSION} that this release cannot`,
-    );
-
-    // Without n3, a quorum needs n4.
-    await start('n4', 'current');
-    await members[2]!.close();
+    for (const member of members) await member.close();
+    await Promise.all(FOUR.map((id) => start(id, 'released')));
     expect(await db.query.contents()).toMatchObject({ account: { balance: 6 } });
   });
 });

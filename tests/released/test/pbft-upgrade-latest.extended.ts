@@ -9,12 +9,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { freeAddresses } from './addresses.ts';
 import { apis } from './apis.ts';
 import { extractCluster } from './archive.ts';
-import { FOUR, NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
+import { FOUR, NO_TIMEOUT_MS, THREE } from './clusters-0.0.0-beta.ts';
 import { SEGMENT_BYTES } from './clusters-0.1.0.ts';
 import { Tally } from './clusters-0.12.0.ts';
 import { PBFT_VERSION } from './levels.ts';
-import { RELEASED_PBFT_VERSION } from './releases.ts';
-import { RollingUpgrade, restartEach, Writes } from './rolling-upgrade.ts';
+import { HELD_PBFT_VERSIONS, RELEASED_PBFT_VERSION } from './releases.ts';
+import { type Plan, RollingUpgrade, restartEach, Writes } from './rolling-upgrade.ts';
 import { prepareUnused, unusedClusterFile } from './unused-pbft.ts';
 
 /** Few slots, so that members of both versions must agree on many checkpoints. */
@@ -22,13 +22,18 @@ const CHECKPOINT_SLOTS = 8;
 
 const FORMAT_VERSIONS = { released: RELEASED_PBFT_VERSION, current: PBFT_VERSION };
 
-const PLAN = [
-  // When the primary stops, the next member takes over. n1 restarts after n2, so each version leads the other.
-  ...restartEach(['n2', 'n1', 'n3', 'n4'], { version: 'current', isHeld: true }),
-  ...restartEach(FOUR, { version: 'released' }),
-  // The format version rises after the last step, under load.
-  ...restartEach(FOUR, { version: 'current' }),
-];
+/** When the primary stops, the next member takes over. n1 restarts after n2, so each version leads the other. */
+const ORDER = ['n2', 'n1', 'n3', 'n4'];
+
+const ROLLBACK: Plan = {
+  restarts: [
+    ...restartEach(ORDER, { version: 'current', heldAt: RELEASED_PBFT_VERSION }),
+    ...restartEach(FOUR, { version: 'released' }),
+  ],
+};
+
+/** Both versions serve at the held version, which rises after the last step, under load. */
+const UPGRADE: Plan = { foundedAt: HELD_PBFT_VERSIONS[0], restarts: restartEach(ORDER, { version: 'current' }) };
 
 const LIST = {
   types: { tally: Tally },
@@ -65,25 +70,28 @@ async function restore({ restoredFrom, bytes }: Awaited<ReturnType<typeof backup
       ...LIST,
       ...common(id),
       accept: () => true,
-      maxFormatVersion: 3,
       nodeOptions: { threads: 0 },
     });
   };
-  const members = await Promise.all(FOUR.map(start));
+  // Without n4's consent, the format version can only come from the backup.
+  const members = await Promise.all(THREE.map(start));
   const client = await apis.released.connectToPbft<typeof LIST>({ ...common('alice'), timeoutMs: NO_TIMEOUT_MS });
   const items = await client.query.list().finally(() => Promise.all([client, ...members].map((each) => each.close())));
   return { items, formatVersion: members[0]!.formatVersion };
 }
 
-test('an upgrade, a rollback and a rise of the format version lose and repeat no call, and their backups restore', async () => {
+test.each([
+  ['an upgrade and a rollback', ROLLBACK, RELEASED_PBFT_VERSION],
+  ['an upgrade and a rise from a held format version', UPGRADE, PBFT_VERSION],
+])('%s lose and repeat no call, and their backups restore', async (_, plan, lastVersion) => {
   const writes = new Writes();
-  const cluster = await RollingUpgrade.start(PLAN, {
+  const cluster = await RollingUpgrade.start(plan, {
     ids: FOUR,
     prepare: prepareUnused,
-    start: ({ version, isHeld }, { members, dir, log }) =>
+    start: ({ version, heldAt }, { members, dir, log }) =>
       apis[version].replicateOnPbft({
         ...LIST,
-        ...(isHeld && { maxFormatVersion: FORMAT_VERSIONS.released }),
+        maxFormatVersion: heldAt,
         accept: () => true,
         cluster: unusedClusterFile(members, CHECKPOINT_SLOTS),
         dir,
@@ -150,5 +158,5 @@ test('an upgrade, a rollback and a rise of the format version lose and repeat no
   expect(early.items.slice(0, earlyItems.length)).toEqual(earlyItems);
   const late = await restore(await backupOf(cluster.members.get('n1')!), join(cluster.folder, 'late'));
   await writes.expectStored('the restored cluster', async () => late.items);
-  expect([early.formatVersion, late.formatVersion]).toEqual([FORMAT_VERSIONS.released, FORMAT_VERSIONS.current]);
+  expect([early.formatVersion, late.formatVersion]).toEqual([plan.foundedAt ?? RELEASED_PBFT_VERSION, lastVersion]);
 });

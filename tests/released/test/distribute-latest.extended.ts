@@ -5,7 +5,7 @@ import { cluster } from '@dsys/chaos';
 import { ETCD, pathOf, testWith } from '@dsys/machine-kit';
 import { expect, onTestFinished } from 'vitest';
 import { apis, type Version } from './apis.ts';
-import { NO_TIMEOUT_MS } from './clusters-0.0.0-beta.ts';
+import { NO_TIMEOUT_MS, until } from './clusters-0.0.0-beta.ts';
 
 const ITEMS = Array.from({ length: 16 }, (_, i) => `tenant-${i}`);
 
@@ -57,7 +57,7 @@ testWith([ETCD], 'a mixed group repeats no fenced step through adoptions, lost l
   async function progressOn(...ids: string[]) {
     const from = steps.length;
     const countOf = (name: string) => steps.slice(from).filter(({ id, item }) => id === name || item === name).length;
-    while ([...ids, ...ITEMS].some((name) => countOf(name) < 5)) await sleep(50);
+    await until(() => [...ids, ...ITEMS].every((name) => countOf(name) >= 5));
   }
 
   const admin = await connect('current');

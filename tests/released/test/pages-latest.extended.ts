@@ -1,6 +1,7 @@
 /** The programs in the latest release's READMEs, guides and reference print their documented output. */
 import { beforeAll, expect, test } from 'vitest';
 import { programsIn, ReleasedPrograms } from './programs.ts';
+import { PAGE_PROGRAMS } from './releases.ts';
 
 /** Number of programs that share a process. */
 const GROUP_SIZE = 40;
@@ -16,7 +17,7 @@ beforeAll(() => {
 });
 
 test('the archive has the programs of all pages', () => {
-  expect(PAGES).toHaveLength(318);
+  expect(PAGES).toHaveLength(PAGE_PROGRAMS);
 });
 
 test.each(GROUPS.map((files) => ({ files, first: files[0], last: files.at(-1) })))(
