@@ -9,6 +9,7 @@
  * no entry waits until it does. An urgent entry never waits, and takes the earlier ones with it. Pacing ends with the
  * snapshot.
  */
+import type { LogView } from '../../driver/storage/log-view.ts';
 import type { Clock } from '../../driver/time/clock.ts';
 import { ENTRY_HEAP_BYTES } from '../../snapshots/log-limits.ts';
 import type { ServiceNode } from '../protocol.ts';
@@ -18,6 +19,10 @@ const MAX_WAIT_MS = 250;
 const POLL_MS = 5;
 /** A smaller log is not worth a delay. */
 const MIN_CREDIT_BYTES = 2 ** 20;
+
+/** Returns by how much the log may grow during a snapshot, before calls are delayed for it. */
+export const logCreditBytes = (view: Pick<LogView, 'settings'> | undefined): number =>
+  Math.max(view?.settings.snapshotAfterBytes ?? Number.POSITIVE_INFINITY, MIN_CREDIT_BYTES);
 
 interface Waiting {
   readonly bytes: number;
@@ -84,7 +89,7 @@ export class SnapshotPacer {
     if (view.taking.name !== this.name) {
       this.name = view.taking.name;
       this.writtenBytes = 0;
-      this.creditBytes = Math.max(view.settings.snapshotAfterBytes ?? Number.POSITIVE_INFINITY, MIN_CREDIT_BYTES);
+      this.creditBytes = logCreditBytes(view);
       this.isStalled = false;
     }
 
