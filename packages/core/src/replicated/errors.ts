@@ -183,9 +183,8 @@ export class OutcomeUnknown extends BrandedError {
 
 /**
  * A command or query threw, stored a value that a snapshot would lose, or returned a result that cannot be serialized or
- * exceeds 16 MiB (1 MiB on PBFT). The state is as it was before the call, unless the cluster is still below format level 7,
- * or PBFT's version 5. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the caller is
- * a member.
+ * exceeds 16 MiB (1 MiB on PBFT). The state is as it was before the call, unless a PBFT cluster is still below format
+ * version 6. `cause` has the `name`, `message` and `code` of the original error, and its `stack` if the caller is a member.
  *
  * @example
  * ```ts
