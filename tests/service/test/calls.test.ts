@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import { CommandFailed, NotApplied, OutcomeUnknown } from '@dsys/core/service';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.ts';
+import { AT_LEVEL_6 } from './old-level.ts';
 import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 describe.each(PROTOCOLS)('calls on %s', (_, testCluster) => {
@@ -309,8 +309,7 @@ describe.each(PROTOCOLS)('rolling deployments on %s', (_, testCluster) => {
 
   test('a state that cannot be serialized causes a warning, and the cluster keeps running', async () => {
     const options = withCommands({ double: (state: { things: unknown[] }) => void state.things.push(/a/) });
-    serveAtLevel6();
-    const { run, advance, member } = await virtualCluster(testCluster, options);
+    const { run, advance, member } = await virtualCluster(testCluster, { ...options, ...AT_LEVEL_6 });
     await run(callOf(member('n1')).double());
     member('n1').node.takeSnapshot();
     await advance(100);

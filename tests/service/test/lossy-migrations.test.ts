@@ -10,7 +10,6 @@ import { handlersOf } from '../../../packages/core/src/replicated/definition.ts'
 import { replayStored } from '../../../packages/core/src/service/testing/replay.ts';
 import { bank } from '../sharded-bank.ts';
 import { deployment, MANUAL } from './deployment.ts';
-import { serveAtLevel6 } from './old-level.ts';
 import { PROTOCOL_NAMES } from './scenario.ts';
 import { shardedBank } from './sharded-cluster.ts';
 import { IDS, virtualTime } from './virtual-cluster.ts';
@@ -145,15 +144,12 @@ test.each([
   ['shares', 6, true],
 ])("the state %s a constant in a migration's result at format level %i", async (_, level, isShared) => {
   const plan = { name: 'free' };
-  const restoreFloor = level === 6 ? serveAtLevel6() : null;
-  const s = await cluster({ maxFormatLevel: new FormatRange(7) });
-  await s.until(() => s.member('n1').status().formatLevel.active === level);
+  const s = await cluster({ maxFormatLevel: new FormatRange(level) });
   const next = release((state) => ({ ...state, plan, same: plan }));
   await s.deploy(next);
   await s.activate();
   await s.run(Promise.all(IDS.map(s.crash)));
-  restoreFloor?.();
-  await s.run(Promise.all(IDS.map((id) => s.start(id, { ...next })))); // They replay the activation.
+  await s.run(Promise.all(IDS.map((id) => s.start(id, { ...next, maxFormatLevel: undefined })))); // They replay it.
   await s.advance(200);
 
   for (const id of IDS) {

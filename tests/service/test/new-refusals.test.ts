@@ -3,7 +3,7 @@
 import { FormatRange } from '@dsys/core/service/internal';
 import { HyperLogLog } from '@dsys/hll';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.ts';
+import { AT_LEVEL_6 } from './old-level.ts';
 import { counter, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 const withSketch = (use: () => unknown) => ({
@@ -23,11 +23,9 @@ const UNCHECKED = { members: ['n1'], checkIntervalMs: 0 };
 describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
   /** Starts a cluster at level 6. `upgrade` restarts it on this release, which replays its log. */
   async function oldCluster(options: object = {}) {
-    const restoreFloor = serveAtLevel6();
-    const started = await virtualCluster(testCluster, { ...UNCHECKED, ...options });
+    const started = await virtualCluster(testCluster, { ...UNCHECKED, ...AT_LEVEL_6, ...options });
     function upgrade(changes: object = {}) {
-      restoreFloor();
-      return started.run(started.cluster.restart('n1', changes));
+      return started.run(started.cluster.restart('n1', { ...changes, maxFormatLevel: undefined }));
     }
     return { ...started, upgrade };
   }

@@ -2,15 +2,15 @@
  * Makes the log of a cluster below the format floor. Its members stay in their start, because their peers answer like
  * older members that set `maxFormatLevel`. The test appends the entries that those would have written.
  */
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
-import { onTestFinished, vi } from 'vitest';
+import { FORMAT_LEVEL, FormatRange } from '@dsys/core/service/internal';
 import { manifestsOf } from '../../../packages/core/src/replicated/definition.ts';
 import { decodeCallResult, encodeCall } from '../../../packages/core/src/replicated/log-format.ts';
 import { deadlineIn } from '../../../packages/core/src/service/deadline.ts';
-import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.ts';
-import { LevelNegotiation } from '../../../packages/core/src/service/member/level-negotiation.ts';
 import { type Scenario, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
+
+/** Options that let members serve at level 6, which has no transactions, so that a test can write such a log through the API. */
+export const AT_LEVEL_6 = { maxFormatLevel: new FormatRange(6) };
 
 /** Makes these members announce a lower level, and all others their own. */
 export function holdLevel(s: Scenario, ids: readonly string[], announced = 1, supported = FORMAT_LEVEL): void {
@@ -75,23 +75,4 @@ export async function clusterAtLevel(protocol: Parameters<typeof scenario>[0], l
       return s.run(Promise.all(ids.map((id) => s.start(id, changes))));
     },
   };
-}
-
-/**
- * Lets members serve at level 6, as those of 0.12.0 do with `maxFormatLevel: 6`, so that a test can write such a log through
- * the service's API. It lasts until the test ends, or calls the returned function.
- */
-export function serveAtLevel6(): () => void {
-  const spies = [
-    vi.spyOn(FormatFloor.prototype, 'targetLevel').mockReturnValue(6),
-    vi.spyOn(FormatFloor.prototype, 'isReached', 'get').mockImplementation(function (this: FormatFloor) {
-      return this.context.registry().formatLevel >= 6;
-    }),
-    vi.spyOn(LevelNegotiation.prototype, 'isNegotiating', 'get').mockReturnValue(false),
-  ];
-  const restore = () => {
-    for (const spy of spies) spy.mockRestore();
-  };
-  onTestFinished(restore);
-  return restore;
 }

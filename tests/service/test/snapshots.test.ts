@@ -1,7 +1,7 @@
 /** Snapshots on request, at `close()` and as the log grows, and members whose state takes long to encode. */
 
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.ts';
+import { AT_LEVEL_6 } from './old-level.ts';
 import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 
 type State = typeof counter.state;
@@ -23,8 +23,8 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   });
 
   test('if the state cannot be serialized, snapshot() rejects with the path, and close() warns', async () => {
-    serveAtLevel6();
     const { run, member, logs } = await virtualCluster(testCluster, {
+      ...AT_LEVEL_6,
       ...withAdd((state) => state.things.push(/a/)),
     });
     await run(member('n1').call.add(1));
@@ -62,8 +62,7 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   /** Starts a cluster in which n3 needs 4 s of virtual time to read its state. A snapshot makes two passes over it. */
   async function slowCluster(options: object, passes = 2) {
     // The records have getters, which only a command outside a transaction can store.
-    serveAtLevel6();
-    const started = await virtualCluster(testCluster, options);
+    const started = await virtualCluster(testCluster, { ...options, ...AT_LEVEL_6 });
     const { cluster, clock, run, member } = started;
     const readiness = new Set<boolean>();
     const slowRecord = () => ({

@@ -8,7 +8,7 @@ import * as raft from '@dsys/raft/service-testing';
 import { defineSharded } from '@dsys/raft/shards-testing';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { bank } from '../sharded-bank.ts';
-import { serveAtLevel6 } from './old-level.ts';
+import { AT_LEVEL_6 } from './old-level.ts';
 import { PAYMENTS } from './payments.ts';
 import { shardedBank } from './sharded-cluster.ts';
 import { virtualTime } from './virtual-cluster.ts';
@@ -157,8 +157,7 @@ describe('on shards', () => {
   });
 
   test('a log of format level 6 stores a lossy value without its lost part', async () => {
-    serveAtLevel6();
-    const { run, db, balances } = await shardedBank({}, 'Raft', definition);
+    const { run, db, balances } = await shardedBank(AT_LEVEL_6, 'Raft', definition);
     await run(db.at('ada').store('Map'));
     expect(await balances()).toEqual([0, 0]);
   });

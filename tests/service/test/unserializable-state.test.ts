@@ -1,7 +1,7 @@
 /** Before transactions, a command has stored a `Buffer`, which a snapshot cannot hold. */
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
-import { serveAtLevel6 } from './old-level.ts';
+import { AT_LEVEL_6 } from './old-level.ts';
 import { PROTOCOL_NAMES, scenario } from './scenario.ts';
 import { IDS } from './virtual-cluster.ts';
 
@@ -19,8 +19,7 @@ const ledger = (store = same, read = same) => ({
 
 describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   test('checkState() names the value when it times out', async () => {
-    serveAtLevel6();
-    const s = await scenario(protocol, ledger());
+    const s = await scenario(protocol, { ...ledger(), ...AT_LEVEL_6 });
     await s.run(s.member('n1').call.append('a'));
     const startMs = s.clock.now();
     await expect(s.run(s.member('n1').checkState({ timeoutMs: 1_000 }))).rejects.toMatchObject({
@@ -32,8 +31,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('the warning names both conversions, which keep every stored value', async () => {
-    serveAtLevel6();
-    const s = await scenario(protocol, ledger());
+    const s = await scenario(protocol, { ...ledger(), ...AT_LEVEL_6 });
     const idsOn = (id: string) => s.run(s.member(id).read(({ ids }) => ids));
     for (const data of ['a', 'b', 'c']) await s.run(s.member('n1').call.append(data));
     await expect(s.run(s.member('n1').snapshot())).rejects.toThrow('state.head');
@@ -51,8 +49,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('a migration that stores a Buffer also gets both conversions', async () => {
-    serveAtLevel6();
-    const s = await scenario(protocol, ledger());
+    const s = await scenario(protocol, { ...ledger(), ...AT_LEVEL_6 });
     const migrate = (state) => ({ ...state, lastCommittedBlockHash: Buffer.alloc(32) });
     for (const id of IDS) await s.run(s.start(id, { stateVersion: 2, previous: ledger(), migrate }));
     await s.until(() => s.logs.some((line) => /new Uint8Array\(buffer\).*Buffer\.from\(bytes\)/.test(line)));
@@ -60,8 +57,7 @@ describe.each(PROTOCOL_NAMES)('on %s', (protocol) => {
   });
 
   test('a Buffer in a result arrives as a plain Uint8Array, so no result has that warning', async () => {
-    serveAtLevel6();
-    const s = await scenario(protocol, ledger());
+    const s = await scenario(protocol, { ...ledger(), ...AT_LEVEL_6 });
     const result = await s.run(s.member('n1').call.append(Buffer.from('a')));
     expect([result.constructor, result.length]).toEqual([Uint8Array, 32]);
   });
