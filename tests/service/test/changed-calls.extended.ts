@@ -57,7 +57,7 @@ describe.each([
 
   test.each([false, true])('another time zone is refused, and the first still starts (shard: %s)', async (isShard) => {
     const { run } = await afterCall(isShard);
-    expect(await run('UTC')).toMatch(/A call of "stamp".*time zone.*allowReplayMismatch.*In development/);
+    expect(await run('UTC')).toMatch(/A call of "stamp".*time zone.*"Divergence and repair"\.$/);
     expect(await run('Asia/Tokyo')).toBe('9');
   });
 

@@ -39,14 +39,14 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     const s = await afterCall();
     const error = await s.restartAll(EDITED).catch((thrown) => thrown);
     expect(error).toMatchObject(REFUSED);
-    expect(error.message).toMatch(/A call of "add" at log index \d+.*edited.*not deterministic.*previous code.*repair/);
+    expect(error.message).toMatch(/A call of "add" at log index \d+.*edited.*not deterministic.*previous code.*close/);
     await s.restartAll();
     expect(await s.counts()).toEqual([10, 10, 10]);
   });
 
   test('the edit starts as a new version', async () => {
     const s = await afterCall(['n1']);
-    await expect(s.restartAll(EDITED)).rejects.not.toThrow('repair');
+    await expect(s.restartAll(EDITED)).rejects.toMatchObject(REFUSED);
     await s.restartAll({ commands: { ...counter.commands, add: [counter.commands.add, EDITED.commands.add] } });
     expect(await s.counts()).toEqual([10]);
   });

@@ -205,9 +205,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     test('the third is refused in spite of their later checks, and the previous code restores the call', async () => {
       const { s, leader, followers, states } = await afterEditOnFollowers();
       await s.run(s.member(followers[0]).checkState());
-      await expect(s.run(s.start(leader, EDITED))).rejects.toThrow(
-        /"keep".*already acknowledged.*aside.*previous code/,
-      );
+      await expect(s.run(s.start(leader, EDITED))).rejects.toThrow(/"keep".*previous code/);
 
       await s.run(Promise.all(followers.map(s.crash)));
       await s.run(Promise.all(IDS.map((id) => s.start(id))));
@@ -258,7 +256,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
       await s.run(s.member(others[0]).checkState());
       await s.run(Promise.all(others.map(s.crash)));
       const starts = others.map((id) => s.startInBackground(id).started);
-      await expect(s.run(Promise.race(starts))).rejects.toThrow('Run the previous code');
+      await expect(s.run(Promise.race(starts))).rejects.toThrow('gives a different state');
 
       await s.wipe(crashed);
       await s.run(Promise.all(others.map(s.crash)));

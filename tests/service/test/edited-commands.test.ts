@@ -44,7 +44,7 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
   test('the refusal is short, names the remedy, and prints no application data', async () => {
     const { cluster, run } = await checkedCluster();
     const error = await run(cluster.restart('n3', EDITED)).catch((thrown) => thrown);
-    expect(error.message).toMatch(/A command was edited.*allowReplayMismatch: true\.$/);
+    expect(error.message).toMatch(/A command was edited.*previous code.*close\(\).*"Divergence and repair"\.$/);
     expect(inspect(error, { depth: 5 })).not.toMatch(/inputs|Uint8Array/);
     expect(error.inputs).not.toHaveLength(0);
   });

@@ -139,7 +139,7 @@ test('a replay that fails a check of level 5 only for its shared objects waits f
   await s.check();
 
   await s.restartHeld({}, ['n3']);
-  await s.advance(3_000);
+  await s.advance(5_000);
   expect(s.health('n3').reasons).toMatchObject([{ code: 'excluded' }]);
   expect(s.logs).toContainEqual(expect.stringMatching(/^waiting for format level 8.*"node":"n3"/));
   await s.upgrade();

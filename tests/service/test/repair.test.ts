@@ -235,7 +235,7 @@ describe('a canary that is rolled back after the next check', () => {
     await s.run(s.member('n3').snapshot());
     await s.run(s.crash('n3'));
     await s.missCheck();
-    await expect(s.run(s.start('n3'))).rejects.toThrow('start this member while the repair waits for it');
+    await expect(s.run(s.start('n3'))).rejects.toThrow('If a replay is refused');
     const repairing = s.member('n1').repair({ from: 'n1' });
     await s.until(() => s.member('n1').status().repair !== null);
     await s.run(Promise.all([s.start('n3'), repairing]));

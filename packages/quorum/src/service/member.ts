@@ -303,7 +303,11 @@ export class Member {
       const awaited = awaitedBy(this.node, this.settings, this.record !== null);
       if (awaited === null) return;
 
-      this.waits.waitingFor(awaited, problems);
+      if (problems === '' && this.node.status().ring.membership === 'member') {
+        this.waits.expecting(awaited);
+      } else {
+        this.waits.waitingFor(awaited, problems);
+      }
       await shared.pause(this.clock, READY_POLL_MS, this.signal);
     }
   }

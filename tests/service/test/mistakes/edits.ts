@@ -193,7 +193,7 @@ export const EDIT_ROWS = [
     await bench.sleep(1_000);
     await bench.refused(
       bench.cluster.restart('n3', withCommands({ add: double })),
-      /Run the previous code.*new version/,
+      /new version.*with the previous code/,
     );
     await bench.cluster.restart('n3', COUNTER);
     await bench.deploy(withCommands({ add: [add, double] }));

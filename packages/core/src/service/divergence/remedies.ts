@@ -13,6 +13,10 @@ export const EDITED =
   'A command was edited without a new version, or is not deterministic. Everything that it calls is part of it, including dependencies and Node.js.';
 export const CORRECTION =
   'If a command reads anything but its state and arguments, such as randomUUID() or a variable, deploy a new version that does not, as in commands: { name: [old, corrected] }.';
+export const GO_BACK = 'Start all members with the previous code and time zone, which keeps all data.';
+export const SEE_REFUSALS = 'If that does not help, see "If a replay is refused" in the guide "Divergence and repair".';
+/** Follows the cause in the error of a refused replay. The remedies that can lose data are only in the guide. */
+export const REFUSAL_REMEDY: string = `${GO_BACK} Before you edit a command, stop every member with close(), whose snapshot keeps the new code from replaying old calls. ${SEE_REFUSALS}`;
 export const CANCEL = 'call cancelRepair(), or run the repair command with --cancel';
 
 /** Describes an entry whose digest differs from the recorded one. A batch has one digest, so it names all of its commands. */

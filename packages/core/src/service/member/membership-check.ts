@@ -10,7 +10,6 @@ import type { Startup } from '../cluster/startup.ts';
 import { removed } from '../cluster/startup-errors.ts';
 import type { WaitLog } from '../cluster/wait-log.ts';
 import { configuredMembers } from '../protocol.ts';
-import type { FormatFloor } from './format-floor.ts';
 import type { Part } from './part.ts';
 import type { Replica } from './replica.ts';
 
@@ -22,13 +21,14 @@ export interface MembershipHost {
 
 const LEADER = 'a leader, which requires a majority of the members';
 
+/** @param isWaitExplained - Whether another step of the start logs what a member that has caught up is waiting for. */
 export function membershipCheckOf(
   context: Pick<
     Replica,
     'family' | 'id' | 'leader' | 'node' | 'quarantine' | 'registry' | 'settings' | 'unlistedPeers'
   >,
   { lifeCycle, startup, waits }: MembershipHost,
-  floor: Pick<FormatFloor, 'isHeldBack'>,
+  isWaitExplained: () => boolean,
 ): Part {
   const { id, family, node, quarantine, registry, settings, unlistedPeers } = context;
 
@@ -46,7 +46,7 @@ export function membershipCheckOf(
     if (lifeCycle.isReady || lifeCycle.isClosing) return;
 
     checkAccepted(settings.name, all);
-    if (answer?.type === 'member' && (quarantine.isExcluded || floor.isHeldBack)) return;
+    if (answer?.type === 'member' && (quarantine.isExcluded || isWaitExplained())) return;
 
     if (answer?.type === 'member') {
       const lag = node.health().reasons.find(({ code }) => code === 'lagging');

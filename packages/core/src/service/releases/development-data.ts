@@ -2,8 +2,8 @@
 import { isError } from '@dsys/codec';
 import { NO_ROLLBACK } from '../../replicated/releases/versions.ts';
 
-/** The codes with which a member refuses code that does not fit its data. */
-const EDIT_CODES: readonly unknown[] = ['unsupported-version', 'replay-mismatch', 'field-missing', 'initial-changed'];
+/** The codes with which a member refuses code that does not fit its data. A refused replay has a remedy that keeps the data. */
+const EDIT_CODES: readonly unknown[] = ['unsupported-version', 'field-missing', 'initial-changed'];
 
 /** Appends the remedy to a message, unless the member has no data directory. */
 export function withResetAdvice(message: string, dir: string | undefined): string {

@@ -7,7 +7,7 @@ import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts
 import { ReplayVerifier } from '../../../src/service/member/replay-verifier.ts';
 import { staggeredThresholds } from '../../../src/service/member/snapshots.ts';
 import { StateCheck } from '../../../src/service/member/state-check.ts';
-import { manualTime, peers, registryOf, scriptedNetwork } from '../fakes.ts';
+import { manualTime, peers, registryOf } from '../fakes.ts';
 
 /** The latest check is at index 5. Each letter of `own` is a possible checksum of n1's state. */
 function replicaWith(own = 'a') {
@@ -195,8 +195,7 @@ describe('a replay', () => {
     vi.spyOn(LoggedChecksums.prototype, 'checksumsAt').mockReturnValue(
       [...reports].map((checksum, i) => ({ id: `m${i}`, checksum, standing: 'independent' })),
     );
-    const { sender } = scriptedNetwork(() => ({ type: 'repair', isAwaited: false }));
-    return new ReplayVerifier(Object.assign(replica, { sender }) as never, null);
+    return new ReplayVerifier(replica as never, null, { announceRefusal: async () => false });
   }
 
   test.each([
@@ -230,9 +229,9 @@ describe('a replay', () => {
   );
 
   test.each([
-    [4, null, /of the command\. To accept/],
+    [4, null, /If a replay is refused/],
     [5, null, /^waits$/],
-    [6, null, /while the repair waits/],
+    [6, null, /If a replay is refused/],
     [6, { from: 'm0', waitingFor: ['n1'] }, /^waits$/],
     [6, { from: 'm0', waitingFor: ['m1'] }, /^waits$/],
     [6, { from: 'n1', waitingFor: ['m1'] }, /^passes$/],

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { encodeCall } from '../../../src/replicated/log-format.ts';
 import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts';
 import { ReplayVerifier } from '../../../src/service/member/replay-verifier.ts';
-import { peers, registryOf, scriptedNetwork } from '../fakes.ts';
+import { peers, registryOf } from '../fakes.ts';
 
 const JOURNALS = {
   absent: null,
@@ -18,6 +18,7 @@ test.each([
   ['- a* a', 'partial', 'unverified'],
   ['- a* a', 'absent', 'unverified'],
   ['- a* a', 'contradicted', 'refused for a call'],
+  ['- x* a*', 'contradicted', 'refused for a call'],
   ['- a a', 'complete', 'refused for the state'],
   ['- a a', 'contradicted', 'refused for the state'],
   ['- a b', 'contradicted', 'warned'],
@@ -26,6 +27,10 @@ test.each([
   ['a a* -', 'partial', 'unverified'],
   ['a* a -', 'contradicted', 'refused for the state'],
   ['b a* a', 'contradicted', 'unverified'],
+  ['a* a* x', 'partial', 'disputed'],
+  ['a* a* x', 'complete', 'accepted'],
+  ['x* x* a', 'partial', 'accepted'],
+  ['- x* x', 'complete', 'accepted'],
 ])('with the reports "%s" and %s digests, n1 is %s', async (text, digests, expected) => {
   const reports = text
     .split(' ')
@@ -42,10 +47,9 @@ test.each([
     node: { logView: () => ({}), status: () => ({ members: { voters: peers('n1', 'n2', 'n3'), learners: [] } }) },
     runner: { format: {}, serializer: { error: null, checksums: async () => ['x'] } },
     quarantine: { onChecksums() {}, markDisputed: note('disputed'), markUnverified: note('unverified') },
-    sender: scriptedNetwork(() => ({ type: 'repair', isAwaited: false })).sender,
     settings: { log: note('warned') },
   };
-  const verifier = new ReplayVerifier(context as never, JOURNALS[digests]);
+  const verifier = new ReplayVerifier(context as never, JOURNALS[digests], { announceRefusal: async () => false });
 
   try {
     if (digests === 'contradicted') await verifier.onChangedCalls(3, encodeCall('add', []));
@@ -54,5 +58,5 @@ test.each([
     expect(error.code).toBe('replay-mismatch');
     outcomes.push(error.message.startsWith('A call') ? 'refused for a call' : 'refused for the state');
   }
-  expect(outcomes).toEqual([expected]);
+  expect(outcomes).toEqual(expected === 'accepted' ? [] : [expected]);
 });

@@ -21,7 +21,9 @@ export const REPAIR_CASES = {
 } as const;
 
 const REMEDY = 'repair({ from';
-const DIGEST_REMEDY = 'start all members once with allowReplayMismatch';
+/** The guide's table, to which a refusal refers. It has a repair, and `allowReplayMismatch` for changed calls. */
+const REFUSAL_TABLE = 'If a replay is refused';
+const CHANGED_CALL = 'now writes other values';
 const CANCEL_SHARE = 0.15;
 const MISTAKE_SHARE = 0.1;
 
@@ -60,12 +62,13 @@ export class Repairs<State> {
 
   /** Whether a member's health or refusal asks for a repair. */
   get isRequested(): boolean {
-    return [...this.refusals.values(), ...this.messages()].some((message) => message.includes(REMEDY));
+    const isRefused = [...this.refusals.values()].some((message) => message.includes(REFUSAL_TABLE));
+    return isRefused || this.messages().some((message) => message.includes(REMEDY));
   }
 
   /** Returns the members that are refused because a call writes other values than their digests show. */
   refusedForDigests(): string[] {
-    return [...this.refusals].filter(([, message]) => message.includes(DIGEST_REMEDY)).map(([id]) => id);
+    return [...this.refusals].filter(([, message]) => message.includes(CHANGED_CALL)).map(([id]) => id);
   }
 
   /** Whether a wrong state can have a majority, or the operator's approval. Without `fault`, any wrong state counts. */
