@@ -26,7 +26,8 @@ export function joinMetrics(sources: Readonly<Record<string, { metricsText(): st
   for (const [cluster, source] of entries) {
     const label = labelText({ dsys_cluster: cluster }).slice(1, -1);
     for (const [, header, name, samples] of source.metricsText().matchAll(FAMILY)) {
-      const lines = families.getOrInsert(name!, [header!]);
+      const lines = families.get(name!) ?? [header!];
+      families.set(name!, lines);
       lines.push(
         samples!.replace(SAMPLE, (_, metric, next, rest) => `${metric}{${label}${next === '{' ? ',' : '} '}${rest}`),
       );

@@ -34,7 +34,9 @@ export class MeterSlot implements Meter {
   private isTaken = false;
 
   static take(meter: Meter, identity: Attributes): MeterSlot {
-    const slots = slotsByMeter.getOrInsertComputed(meter, () => new Map());
+    const slots = slotsByMeter.get(meter) ?? new Map<string, MeterSlot>();
+    slotsByMeter.set(meter, slots);
+
     for (let instance = 1; ; instance++) {
       const attributes = instance === 1 ? identity : { ...identity, 'dsys.instance': String(instance) };
       const key = JSON.stringify(attributes);
@@ -73,7 +75,10 @@ export class MeterSlot implements Meter {
   createObservableGauge(name: string, options?: InstrumentOptions): Observable {
     const create = (): Observable => withAttributes(this.meter.createObservableGauge(name, options), this.attributes);
     if (options?.unit !== STATE_UNIT) return create();
-    return this.states.getOrInsertComputed(name, () => new StateGauge(create()));
+
+    const gauge = this.states.get(name) ?? new StateGauge(create());
+    this.states.set(name, gauge);
+    return gauge;
   }
 }
 

@@ -39,7 +39,8 @@ export function runTurnsOf(clock: Clock): void {
 export function advancingTime<T>(clock: Clock, start: Promise<T>): Promise<T> {
   if (!(clock instanceof ManualClock)) return start;
 
-  const pending = pendingStarts.getOrInsertComputed(clock, () => new Set()).add(start);
+  const pending = pendingStarts.get(clock) ?? new Set();
+  pendingStarts.set(clock, pending.add(start));
   const forget = (): boolean => pending.delete(start);
   start.then(forget, forget);
   void advanceWhile(clock, () => pending.size > 0);

@@ -122,7 +122,9 @@ export class OpenConnections {
       const verdict = verdicts.get(chain);
       if (verdict === 'ca-dropped' && close === 'in-turn') {
         const member = firstCertificateOf(chain);
-        socketsByMember.getOrInsert(member, []).push(socket);
+        const sockets = socketsByMember.get(member) ?? [];
+        sockets.push(socket);
+        socketsByMember.set(member, sockets);
       } else if (verdict !== 'accepted') {
         this.#connections.delete(socket);
         const closeNow = close === 'in-turn' ? destroy : close;
