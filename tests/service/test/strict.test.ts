@@ -96,6 +96,58 @@ describe('a strict test cluster', () => {
     await expect(close()).rejects.toThrow('"sorted"');
   });
 
+  describe('rolls back a command that succeeds', () => {
+    type Places = Map<string, number>;
+    const takeFirst = ({ line }) => line.places.delete(line.places.keys().next().value);
+
+    /** `restore` receives the current and the earlier contents. */
+    function lineOptions(restore: (places: Places, before: Places) => void) {
+      class Line {
+        places: Places = new Map(Object.entries({ a: 1, b: 2 }));
+        static fromBytes(bytes: Uint8Array) {
+          return Object.assign(new Line(), { places: new Map(JSON.parse(new TextDecoder().decode(bytes))) });
+        }
+        toBytes() {
+          return new TextEncoder().encode(JSON.stringify([...this.places]));
+        }
+        beginSavepoint() {
+          const before = new Map(this.places);
+          return { commit: () => undefined, rollBack: () => restore(this.places, before) };
+        }
+      }
+      return { types: { line: Line }, state: { line: new Line() } };
+    }
+
+    const putBack = (places: Places, before: Places) => before.forEach((place, key) => void places.set(key, place));
+
+    test('and rejects a savepoint that restores a Map in another order', async () => {
+      const { run, db, close } = await strictCluster({ takeFirst }, {}, lineOptions(putBack));
+      await expect(run(db.call.takeFirst())).rejects.toThrow(/"line" did not undo .*"takeFirst"/);
+      await expect(close()).rejects.toMatchObject({ code: 'strict-check-failed' });
+    });
+
+    test('and rejects a savepoint that throws', async () => {
+      let rollbacks = 0;
+      const throwOnce = () => {
+        if (++rollbacks === 1) throw new Error('broken');
+      };
+      const { run, db, close } = await strictCluster({ takeFirst }, {}, lineOptions(throwOnce));
+      await expect(run(db.call.takeFirst())).rejects.toThrow('did not undo');
+      await expect(close()).rejects.toThrow('did not undo');
+    });
+
+    test('on a copy, so that the command keeps its effect if the savepoint is correct', async () => {
+      const restore = (places: Places, before: Places) => {
+        places.clear();
+        putBack(places, before);
+      };
+      const { run, db, close } = await strictCluster({ takeFirst }, {}, lineOptions(restore));
+      expect(await run(db.call.takeFirst())).toBe(true);
+      expect(await run(db.read(({ line }) => [...line.places.keys()]))).toEqual(['b']);
+      await close();
+    });
+  });
+
   test('warns once about a stored NaN', async () => {
     const keep = ({ items }: State) => items.push(new Map([['a', Number.NaN]]));
     const { run, db, warnings, close } = await strictCluster({ keep }, {});
