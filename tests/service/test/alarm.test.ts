@@ -1,5 +1,6 @@
+import { randomUUID } from 'node:crypto';
 import { ManualClock } from '@dsys/core/driver';
-import { defineService } from '@dsys/core/service';
+import { defineService, NotApplied } from '@dsys/core/service';
 import { FormatRange } from '@dsys/core/service/internal';
 import * as pbft from '@dsys/pbft/service-testing';
 import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
@@ -76,6 +77,46 @@ describe.each(PROTOCOL_NAMES)('an alarm on %s', (protocol) => {
 
     await s.advance(12_000);
     expect(stateOf(s).runs).toEqual([expect.toSatisfy((now: number) => now >= until)]);
+  });
+
+  test('does not blame a call that found nothing to do for work that became due after its time', async () => {
+    function expire(state) {
+      while (state.holds[0]?.until <= this.now) state.holds.shift();
+    }
+    const commands = { ...holds.commands, expire, buy: (state) => void state.holds.shift() };
+    const s = await start(protocol, { commands });
+    await hold(s, 0); // It opens the alarm's session.
+    await s.advance(500);
+    const db = s.member(s.leader());
+    await s.run(Promise.all([db.call.hold(20), db.call.hold(150)]));
+
+    // The log gets the purchase of the first hold, the alarm's call for it, and a call after the end of the second.
+    s.isolate(db.id);
+    const bought = db.call.buy();
+    await s.advance(160);
+    const held = db.call.hold(60_000);
+    await s.advance(20);
+    s.heal();
+    await s.run(Promise.all([bought, held]));
+    await s.advance(500);
+    expect([stateOf(s).holds.length, s.logs.filter((line) => line.includes('alarm-failing'))]).toEqual([1, []]);
+  });
+
+  test('is refused if its command stores a random ID for what is due, and runs a corrected version', async () => {
+    function expire(state) {
+      while (state.holds[0]?.until <= this.now) state.runs.push([state.holds.shift(), randomUUID()]);
+    }
+    const s = await start(protocol, withExpire(expire));
+    await hold(s, 1_000);
+    await s.advance(3_000);
+    expect(warningsOf(s)).toEqual(warning('alarm-failing', '"expire" is not deterministic'));
+    expect(stateOf(s).runs).toEqual([]);
+
+    for (const id of IDS) await s.run(s.start(id, withExpire([expire, holds.commands.expire])));
+    await s.until(() => IDS.every((id) => stateOf(s, id).holds.length === 0));
+    await s.advance(200);
+    expect([stateOf(s).runs, warningsOf(s)]).toEqual([[expect.any(Number)], []]);
+    expect(await s.run(s.member('n1').checkState())).toHaveProperty('index');
   });
 
   test('stays paused across a failover, a restart from a snapshot and a restore, until it is resumed', async () => {
@@ -174,6 +215,38 @@ describe('the time of an alarm', () => {
     const times = [await hold(s, 9_000), await hold(s, 8_000)];
     await s.advance(300);
     expect(stateOf(s).holds.map(({ until }) => until)).toEqual(times);
+  });
+});
+
+describe('the trials of an alarm', () => {
+  test('see the this.now of its entry, and end after three calls', async () => {
+    const seen: number[] = [];
+    function expire(state) {
+      seen.push(this.now);
+      holds.commands.expire.call(this, state);
+    }
+    const s = await single(withExpire(expire));
+    s.faults.wallOffsetMs.n1 = 0.5;
+    for (let i = 0; i < 4; i++) {
+      await hold(s, 300);
+      await s.advance(500);
+    }
+    const [a, b, c, d] = stateOf(s).runs;
+    expect(seen).toEqual([a, a, a, b, b, b, c, c, c, d]);
+  });
+
+  test('hold back a call without a warning if a trial is needed, and the member is too busy for it', async () => {
+    const s = await single();
+    const { trials } = s.replica('n1');
+    const refusalOf = vi.spyOn(trials, 'refusalOf');
+    await hold(s, 300);
+    refusalOf.mockReturnValue(new NotApplied('overloaded', 'busy'));
+    await s.advance(600);
+    expect([stateOf(s).runs, warningsOf(s)]).toEqual([[], []]);
+
+    refusalOf.mockRestore();
+    await s.advance(200);
+    expect(stateOf(s).holds).toEqual([]);
   });
 });
 

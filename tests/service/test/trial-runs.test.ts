@@ -2,7 +2,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { BloomFilter } from '@dsys/bloom';
 import { FormatRange } from '@dsys/core/service/internal';
-import { defineSharded, testShardedCluster } from '@dsys/raft/shards-testing';
 import { describe, expect, test } from 'vitest';
 import { INTERNAL } from '../../../packages/core/src/service/client/calls.ts';
 import { PROTOCOL_NAMES, RequestFailed, scenario } from './scenario.ts';
@@ -197,9 +196,9 @@ describe('the trials of a command', () => {
 
   test.each([
     [9, [3, 3, 3, 1]],
-    [10, [3, 1, 1, 1]],
-    [99, [3, 1, 1, 1]],
-    [100, [2, 1, 1, 1]],
+    [10, [3, 3, 1, 1]],
+    [99, [3, 3, 1, 1]],
+    [100, [2, 2, 1, 1]],
   ])('that takes %i ms make its first calls run %j times', async (costMs, runs) => {
     const s = await counted(function (state) {
       this.stall(costMs);
@@ -215,6 +214,34 @@ describe('the trials of a command', () => {
       state.count++;
     });
     expect(await s.runsOfCalls(4)).toEqual([3, 3, 3, 1]);
+  });
+
+  test('continue after a cold call that takes 12 ms and throws', async () => {
+    const s = await counted(function (state, isValid: boolean) {
+      if (isValid) return state.things.push(randomUUID());
+      this.stall(12);
+      throw new RangeError('invalid address');
+    });
+    await expect(s.run(s.db.call.work(false))).rejects.toThrow('invalid address');
+    await expect(s.run(s.db.call.work(true))).rejects.toMatchObject(REFUSED);
+  });
+
+  test('continue after slow trials that are not in a row', async () => {
+    const s = await counted(function (_, costMs: number) {
+      this.stall(costMs);
+    });
+    const runs: number[] = [];
+    for (const costMs of [20, 0, 20, 0, 20, 20, 0]) runs.push(await s.runsOf(() => s.db.call.work(costMs)));
+    expect(runs).toEqual([3, 3, 3, 3, 3, 3, 1]);
+  });
+
+  test('compare three calls that write, although the first one was too slow to be repeated', async () => {
+    const costsMs = [100];
+    const s = await counted(function (state) {
+      this.stall(costsMs.pop() ?? 0);
+      state.count++;
+    });
+    expect(await s.runsOfCalls(5)).toEqual([2, 3, 3, 3, 1]);
   });
 
   test.each([0, 20])('never end while they refuse calls that take %i ms', async (costMs) => {
@@ -266,6 +293,88 @@ describe('the trials of a command', () => {
   });
 });
 
+test('trials between the slices of a snapshot leave its bytes as they are, and still refuse a call', async () => {
+  const state = new Map(Array.from({ length: 5_000 }, (_, i) => [`key ${i}`, { tags: [i] }]));
+  const s = await counted(
+    (records) => {
+      for (const key of ['key 0', 'key 2500', 'key 4999']) records.get(key).tags.unshift(randomUUID());
+      for (const key of ['key 1', 'key 2501', 'key 4998']) records.delete(key);
+      records.set(randomUUID(), { tags: [] });
+    },
+    { state, checkIntervalMs: 0 },
+  );
+  const { serializer } = s.replica('n1').runner;
+  const snapshot = () => s.run(Array.fromAsync(serializer.snapshot(), (chunk: Uint8Array) => chunk.toHex()));
+  const undisturbed = await snapshot();
+
+  // Each reading of the clock now ends a time slice.
+  let jumpMs = 0;
+  Object.defineProperty(s.faults.jumpMs, 'n1', { get: () => ++jumpMs });
+  const outcomes: Promise<unknown>[] = [];
+  const callInEachTurn = (): void => {
+    if (serializer.concurrent.saved === undefined) return;
+    outcomes.push(s.db.call.work().catch((error) => error.code));
+    s.clock.nextTurn(callInEachTurn);
+  };
+  s.clock.nextTurn(callInEachTurn);
+
+  expect(await snapshot()).toEqual(undisturbed);
+  expect(outcomes.length).toBeGreaterThan(2);
+  expect(new Set(await s.run(Promise.all(outcomes)))).toEqual(new Set(['rejected']));
+});
+
+describe('the trials of one turn', () => {
+  /** `work` and `other` take a duration, and store a random ID unless they get one. */
+  const timed = () =>
+    counted(function (state, costMs: number, id: string = randomUUID()) {
+      this.stall(costMs);
+      state.things.push(id);
+    });
+
+  test.each([
+    [49, 3 + 3],
+    [50, 3 + 1],
+  ])('have 100 ms, so after two runs of %i ms, two calls make %i runs', async (costMs, runs) => {
+    const { db, runsOf } = await timed();
+    expect(await runsOf(() => Promise.all([db.call.work(costMs, 'a'), db.call.other(0, 'b')]))).toBe(runs);
+  });
+
+  test('leave the trial of a call beyond that budget to a later one', async () => {
+    const { db, run } = await timed();
+    await run(Promise.all([db.call.work(70, 'a'), db.call.other(70)]));
+    expect(await run(db.read((state) => state.things))).toEqual(['a', expect.any(String)]);
+    await expect(run(db.call.other(70))).rejects.toMatchObject(REFUSED);
+  });
+
+  test('do not count a trial whose second run no longer fits', async () => {
+    const { db, runsOf } = await timed();
+    for (const id of 'ab') {
+      expect(await runsOf(() => Promise.all([db.call.work(40, id), db.call.other(20, id)]))).toBe(3 + 2);
+    }
+    expect(await runsOf(() => db.call.other(20, 'c'))).toBe(3);
+  });
+
+  test('let no call of a command that was refused pass without a trial', async () => {
+    const { db, run } = await timed();
+    const outcomes = await run(Promise.allSettled([30, 50, 0].map((costMs) => db.call.work(costMs))));
+    expect(outcomes.map(({ reason }) => reason?.code)).toEqual(['rejected', 'rejected', 'overloaded']);
+
+    await run(db.call.work(0, 'given'));
+    expect(await run(db.read((state) => state.things))).toEqual(['given']);
+  });
+
+  test('make a client send such a call again, so that it gets its trial', async () => {
+    const { db, run, connect } = await timed();
+    const client = await connect();
+    await expect(run(client.call.other(0))).rejects.toMatchObject(REFUSED);
+
+    const { work, other } = client.call;
+    const outcomes = await run(Promise.allSettled([work(50, 'a'), other(0, 'b'), other(0)]));
+    expect(outcomes.map(({ reason }) => reason?.code)).toEqual([undefined, undefined, 'rejected']);
+    expect(await run(db.read((state) => state.things))).toEqual(['a', 'b']);
+  });
+});
+
 describe('there is no trial', () => {
   test('at format level 7', async () => {
     expect(await (await counted(undefined, { maxFormatLevel: new FormatRange(7) })).runsOf()).toBe(1);
@@ -276,20 +385,12 @@ describe('there is no trial', () => {
     expect(await s.runsOf(() => s.db.with(INTERNAL).call.work())).toBe(1);
   });
 
-  test('of a call by the alarm', async () => {
-    let runs = 0;
-    const alarm = { command: 'work', at: (state) => (state.count === 0 ? 0 : undefined) };
-    const s = await counted((state) => void (runs += ++state.count), { alarm });
-    await s.until(() => runs > 0);
-    expect(runs).toBe(1);
-  });
-
   test('of a command that does not exist', async () => {
     const s = await counted();
     await expect(s.run(s.db.call.unknown())).rejects.toMatchObject({ code: 'unsupported-command' });
   });
 
-  test('while a snapshot reads the state', async () => {
+  test('while a migration copies the state', async () => {
     const s = await counted();
     const { serializer, state } = s.replica('n1').runner;
     const copied = serializer.copy(state);
@@ -306,6 +407,7 @@ describe('there is no trial', () => {
       if (kind === 'slow') this.stall(20);
       state.count++;
     });
+    await s.runsOfCalls(3); // A trial between the two slow calls would put them into separate batches.
     const { machine } = s.replica('n1');
     const callMidBatch = (): void => {
       if (machine.isMidBatch) call = s.db.call.other('late');
@@ -359,15 +461,5 @@ describe('there is no trial', () => {
     await expect(cluster.member('n1').call.count()).rejects.toThrow('two runs differ in state.runs');
     expect(runs).toBe(2);
     await expect(cluster.close()).rejects.toThrow('Strict check failed');
-  });
-
-  test('on a shard', async () => {
-    let runs = 0;
-    const sharded = defineSharded({
-      initial: () => ({ count: 0 }),
-      commands: { add: ([value]) => [++value.count, ++runs] },
-    });
-    await using cluster = await testShardedCluster(sharded, { shards: 1, members: ['n1'], log() {} });
-    expect(await (await cluster.connect()).at('key').add()).toEqual([1, 1]);
   });
 });

@@ -46,7 +46,8 @@ export type NotAppliedCode =
   | 'closed'
   /**
    * The waiting calls have reached `maxQueuedBytes`, because the cluster is slow or unreachable. Retry after a delay,
-   * make fewer calls at once, or raise that limit.
+   * make fewer calls at once, or raise that limit. A member also refuses a command that has failed a trial while it is
+   * too busy for another one.
    */
   | 'overloaded'
   /**

@@ -20,6 +20,15 @@ async function start(bench: Workbench, commands: object = {}): Promise<Untyped> 
   return db;
 }
 
+const tag = ([account]: Untyped, isPreview: boolean) => isPreview || (account.id = crypto.randomUUID());
+
+/** Starts a bank whose command `tag` stores a random ID, and has no more trials. */
+async function startAfterTrials(bench: Workbench): Promise<Untyped> {
+  const db = await start(bench, { tag });
+  for (let i = 0; i < 10; i++) await db.at('ada').tag(true);
+  return db;
+}
+
 const deploy = (bench: Workbench, definition: object) =>
   Promise.all([0, 1].map((shard) => bench.deploy({ definition }, bench.ids, bench.cluster.shard(shard))));
 
@@ -56,8 +65,8 @@ export const SHARD_ROWS = [
     await db.at('ada').preview(1);
     expect(await db.at('ada').deposit(1)).toBe(6);
   }),
-  row('a command stores a random ID', 'repaired', async (bench) => {
-    const db = await start(bench, { tag: ([account]: Untyped) => (account.id = crypto.randomUUID()) });
+  row('a command stores a random ID after its trials', 'repaired', async (bench) => {
+    const db = await startAfterTrials(bench);
     await db.at('ada').tag();
     await bench.reported('repaired', /repair\(\{ from: ID \}\)/);
     await bench.cluster.shard(0).member('n1').repair({ from: 'n1' });
@@ -108,9 +117,12 @@ export const SHARD_ROWS = [
     expect(bench.cluster.shard(0).member('n1').status().release.active.stateVersion).toBe(2);
     expect(await db.at('ada').deposit(1)).toBe(6);
   }),
-  row('a busy command stores random IDs, and the repair precedes the correction', 'repaired', async (bench) => {
-    const tag = ([account]: Untyped) => (account.id = crypto.randomUUID());
+  row('a command stores a random ID', 'refused', async (bench) => {
     const db = await start(bench, { tag });
+    await bench.refused(db.at('ada').tag(), /"tag" is not deterministic.*as an argument/);
+  }),
+  row('a busy command stores random IDs, and the repair precedes the correction', 'repaired', async (bench) => {
+    const db = await startAfterTrials(bench);
     const shard = bench.cluster.shard(0);
     await bench.keepCalling(() => db.at('ada').tag());
     await bench.reported('repaired', /not deterministic/);

@@ -24,7 +24,10 @@ import type { Replica } from '../member/replica.ts';
 /** Time for which a call waits for its session. */
 const SESSION_TIMEOUT_MS = 10_000;
 
-export type AlarmCallContext = Pick<Replica, 'admission' | 'caller' | 'clock' | 'forwarder' | 'node' | 'signal'>;
+export type AlarmCallContext = Pick<
+  Replica,
+  'admission' | 'caller' | 'clock' | 'forwarder' | 'node' | 'signal' | 'trials'
+>;
 
 export class AlarmCaller {
   private readonly context: AlarmCallContext;
@@ -32,6 +35,8 @@ export class AlarmCaller {
   private readonly caller: Caller;
   /** The condition of the current call. */
   private mayPropose: (wallMs: number) => boolean = () => false;
+  /** The time on the latest entry. */
+  private proposedAtMs = 0;
 
   constructor(context: AlarmCallContext) {
     this.context = context;
@@ -40,37 +45,51 @@ export class AlarmCaller {
   }
 
   /**
-   * Makes one attempt at a call. Resolves with false if it was refused, or its outcome is unknown.
+   * Makes one attempt at a call. Resolves with the time on its entry, which `this.now` has reached when the command ran.
+   * Resolves with null if the call had to wait, or its outcome is unknown.
    *
    * @param isWanted - It is checked just before the entry is proposed.
    * @throws CommandFailed if the command throws.
+   * @throws NotApplied if a trial shows that the command is not deterministic.
    */
   async call(
     { name, signature }: Pick<Call, 'name' | 'signature'>,
     notBeforeMs: number,
     isWanted: () => boolean,
-  ): Promise<boolean> {
+  ): Promise<number | null> {
+    const { clock, trials } = this.context;
+    const payload = encodeCall(name, [], signature);
+    // The member's latest `this.now` precedes the alarm's time, so a trial with that one would find nothing to do.
+    const refusal = trials!.refusalOf(name, signature, payload, Math.floor(this.wallMs()));
+    if (refusal?.code === 'rejected') throw refusal;
+    if (refusal !== null) return null;
+
     this.mayPropose = (wallMs) => wallMs >= notBeforeMs && isWanted();
-    const deadline = deadlineIn(this.context.clock, SESSION_TIMEOUT_MS);
+    const deadline = deadlineIn(clock, SESSION_TIMEOUT_MS);
     try {
-      const result = await this.caller.call(encodeCall(name, [], signature), deadline, { isInternal: true });
+      const result = await this.caller.call(payload, deadline, { isInternal: true });
       if (result[0] !== RESULT_KIND.value) decodeCallResult(name, result);
-      return true;
+      return this.proposedAtMs;
     } catch (error) {
-      if (error instanceof NotApplied || error instanceof OutcomeUnknown) return false;
+      if (error instanceof NotApplied || error instanceof OutcomeUnknown) return null;
       throw error;
     }
   }
 
   private async propose(command: Uint8Array): Promise<Submitted> {
-    const { clock, node, forwarder } = this.context;
-    const wallMs = clock.wallNow?.() ?? Date.now();
+    const { node, forwarder } = this.context;
+    const wallMs = this.wallMs();
     // No forwarder waits for the entry, so it needs no origin and number.
     const entry = encodeEntry(0, 0, command);
     if (!this.mayPropose(wallMs) || forwarder.mustWait(entry)) throw new NotApplied('rejected', 'The alarm must wait.');
 
+    this.proposedAtMs = wallMs;
     const proposed = await node.propose(stamped(entry, wallMs), FROM_SERVICE).catch(() => null);
     if (proposed?.answer === undefined) throw new OutcomeUnknown('closed', 'This member no longer leads');
     return { result: proposed.answer, isOnlyAttempt: true };
+  }
+
+  private wallMs(): number {
+    return this.context.clock.wallNow?.() ?? Date.now();
   }
 }

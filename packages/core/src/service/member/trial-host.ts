@@ -4,7 +4,7 @@ import { TrialRuns } from '../../replicated/trial-runs.ts';
 import type { LocalState } from './local-state.ts';
 import type { MemberContext } from './member-context.ts';
 
-type TrialContext = Pick<MemberContext, 'clock' | 'settings' | 'signal'> &
+type TrialContext = Pick<MemberContext, 'clock' | 'signal'> &
   Pick<LocalState, 'machine' | 'quarantine' | 'replaceable' | 'runner'>;
 
 /** Fake timers replace the global, and a spy replaces `Date.now`. */
@@ -14,10 +14,10 @@ const MAX_CLOCK_READINGS = 100_000;
 
 /** Returns null for a custom state machine. Call it in the async context in which the member applies its log. */
 export function trialRunsOf(context: TrialContext, fail: (error: Error) => void): TrialRuns | null {
-  const { settings, runner, machine, clock, signal, quarantine, replaceable } = context;
-  if (!('initialState' in settings.application)) return null;
+  const { runner, machine, clock, signal, quarantine, replaceable } = context;
+  if (runner === null) return null;
 
-  return new TrialRuns(settings.application, runner!, machine, {
+  return new TrialRuns(runner, machine, {
     clock,
     fail,
     waitForSystemClock,
