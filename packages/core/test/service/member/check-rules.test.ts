@@ -18,11 +18,12 @@ function replicaWith(own = 'a') {
     registry: { ...registryOf({ n1: {}, n2: {}, n3: { state: 'invited' } }), checkIndex: 5 },
   };
   const commands: string[] = [];
-  const serializer = { error: null as string | null, checksums: async () => [...own] };
+  const serializer = { error: null as string | null, checksumWorkMs: 0, checksums: async () => [...own] };
   return {
     id: 'n1',
     leader: 'n1',
     clock,
+    signal: new AbortController().signal,
     machine,
     commands,
     runner: { serializer },
@@ -114,9 +115,13 @@ describe('a state check', () => {
     [[10_000, 10_000, 1], true],
   ])('after checks of %j ms, starts within the shortest default interval: %s', async (durations, isStarted) => {
     const replica = { ...replicaWith(), settings: { log() {} } };
-    Object.assign(replica.machine, { commandIndex: 6 });
     const check = startedCheck(replica);
-    for (const ms of durations) await Promise.all([check.onCheck(5), replica.clock.stall(ms)]);
+    for (const ms of durations) {
+      replica.runner.serializer.checksumWorkMs = ms;
+      replica.machine.registry.checkIndex += 2;
+      await check.onCheck(replica.machine.registry.checkIndex);
+      replica.machine.commandIndex = replica.machine.registry.checkIndex + 1;
+    }
     replica.clock.stall(5_000);
     await check.tick();
     expect(replica.commands.includes('check')).toBe(isStarted);
