@@ -1,5 +1,6 @@
 /** The releases of an application, most of them with a developer's mistake. A wrong state shows which mistake caused it. */
 import { type CommandContext, defineService, type Service, type ServiceClient } from '@dsys/core/service';
+import { initialSamples, type Samples, stir, Tally } from '../service/concurrent-reads.ts';
 import type { LogNode } from '../service/definition.ts';
 
 export const RELEASE = {
@@ -14,6 +15,7 @@ export const RELEASE = {
 export interface State {
   /** No mistake affects them, so their history must stay linearizable through every repair. */
   readonly texts: Map<string, string>;
+  readonly samples: Samples;
   /** The `this.index` of the first payment that ran the edited command, or 0. */
   firstEdit: number;
   /** The member that ran that payment. */
@@ -42,9 +44,18 @@ export interface Probe {
 
 function original(probe: Probe, isEdited: boolean) {
   return defineService({
-    state: { texts: new Map(), firstEdit: 0, editor: '', hasLateData: false, migrationError: 0 } as State,
+    types: { tally: Tally },
+    state: {
+      texts: new Map(),
+      samples: { ...initialSamples(), tally: new Tally(0) },
+      firstEdit: 0,
+      editor: '',
+      hasLateData: false,
+      migrationError: 0,
+    } as State,
     commands: {
       append: ({ texts }, key: string, text: string) => void texts.set(key, (texts.get(key) ?? '') + text),
+      stir,
       pay(this: CommandContext, state) {
         if (isEdited) {
           probe.onEdit(this.index);

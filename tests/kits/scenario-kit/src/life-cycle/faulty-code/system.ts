@@ -4,6 +4,7 @@ import type { ServiceProtocol } from '@dsys/core/service';
 import { addressesOf, Member, networkOver, serviceOf, settingsOf } from '@dsys/core/service/internal';
 import type { Judge, SystemModule } from '@dsys/sim';
 import { type Op, replicatedService } from '../service/application.ts';
+import { stirring, withPausingReaders } from '../service/concurrent-reads.ts';
 import type { LogNode } from '../service/definition.ts';
 import { lifeCycleSystem, NODE_OPTIONS } from '../system.ts';
 import type { Application } from '../types.ts';
@@ -20,7 +21,7 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
     ...(base as unknown as Application<Db, Client, Op>),
     configure: (random) => ({ activation: pick(random, ['automatic', 'manual'] as const) }),
     async open(env, { members, release, activation, allowReplayMismatch = false }, run) {
-      const { id, storage, clock, transport } = env;
+      const { id, storage, clock, transport } = withPausingReaders(env);
       const observer = observerOf(run);
       const { probe, log, onSnapshotChunk } = observer.attach(env);
       const random = (): number => nextUint32(env.random);
@@ -50,7 +51,7 @@ export function faultyCodeSystem(name: string, protocol: ServiceProtocol<LogNode
       return (code === 'state-replaced' && replaced.has(id)) || (code === 'replay-mismatch' && keptReplays.has(id));
     },
     refusals: ['replay-mismatch'],
-    workloads: [containment],
+    workloads: [containment, stirring<Db, Client>()],
     // All episodes start from the original release, so a run has only one.
     episodes: [
       {

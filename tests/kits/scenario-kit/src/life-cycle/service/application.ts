@@ -6,6 +6,7 @@ import { commonEpisodes } from '../episodes.ts';
 import { NODE_OPTIONS } from '../system.ts';
 import type { Application } from '../types.ts';
 import { bursts, MAX_QUEUED_BYTES } from './bursts.ts';
+import { stirring } from './concurrent-reads.ts';
 import { type Client, type Db, type first, type LogNode, RELEASES } from './definition.ts';
 import { deployment } from './deployment.ts';
 import { ledger, liveQueries } from './ledger.ts';
@@ -75,7 +76,7 @@ export const replicatedService = (
     const db = handle.with({ timeoutMs: 10_000 });
     return { read: () => db.query.get('probe'), write: () => db.call.append('probe', '.') };
   },
-  workloads: [agreement, tokens, ledger, liveQueries, bursts, failedCommands],
+  workloads: [agreement, tokens, ledger, liveQueries, bursts, failedCommands, stirring<Db, Client>()],
   episodes: [
     ...commonEpisodes<Db, Client>(),
     ...machineEpisodes,

@@ -9,9 +9,11 @@ import {
   type ServiceClient,
   type ServiceNode,
 } from '@dsys/core/service';
+import { initialSamples, type Samples, stir } from './concurrent-reads.ts';
 
 interface Texts {
   readonly texts: Map<string, string>;
+  readonly samples: Samples;
 }
 
 interface OldState extends Texts {
@@ -35,6 +37,7 @@ const append = ({ texts }: Texts, key: string, text: string) => void texts.set(k
 
 const unchanged = {
   append,
+  stir,
   attempt(state: Texts, id: string): void {
     append(state, ATTEMPTS, `${id} `);
     throw new Error(`attempt ${id} failed`);
@@ -59,7 +62,7 @@ function bookInCurrency({ ledger }: NewState, order: number, currency: string): 
 }
 
 export const first = defineService({
-  state: { texts: new Map(), lines: [] } as OldState,
+  state: { texts: new Map(), samples: initialSamples(), lines: [] } as OldState,
   commands: { ...unchanged, book: bookAs('v1') },
   queries: { get, lines: ({ lines }) => lines },
 });
@@ -67,7 +70,7 @@ const second = defineService({ ...first, commands: { ...unchanged, book: [bookAs
 const third = defineService({ ...first, commands: { ...unchanged, book: ['retired', bookAs('v2')] } });
 export const last = defineService({
   stateVersion: 2,
-  state: { texts: new Map(), ledger: new Map() } as NewState,
+  state: { texts: new Map(), samples: initialSamples(), ledger: new Map() } as NewState,
   commands: {
     ...unchanged,
     book: {
@@ -81,7 +84,7 @@ export const last = defineService({
 const fourth = defineService({
   ...last,
   previous: third,
-  migrate: ({ texts, lines }) => ({ texts, ledger: new Map([...lines, 'migration'].entries()) }),
+  migrate: ({ texts, samples, lines }) => ({ texts, samples, ledger: new Map([...lines, 'migration'].entries()) }),
 });
 
 /** `active` is the state version and the version of `book` once the release is active. */

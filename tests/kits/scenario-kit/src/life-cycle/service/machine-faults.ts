@@ -4,6 +4,7 @@ import type { ServiceNodeOptions, ServiceProtocol } from '@dsys/core/service';
 import type { ServiceEnv } from '@dsys/sim';
 import type { Operator } from '../operator.ts';
 import type { Episode } from '../types.ts';
+import { withPausingReaders } from './concurrent-reads.ts';
 import type { Client, Db, LogNode } from './definition.ts';
 
 interface Faults {
@@ -59,7 +60,7 @@ export function withMachineFaults(
   const family = protocol.family ?? 'raft';
   return [
     { family, bootstrap: start('bootstrap'), join: start('join'), restart: start('restart') },
-    { ...env, clock: { ...env.clock, now } },
+    { ...env, clock: { ...withPausingReaders(env).clock, now } },
   ];
 }
 
