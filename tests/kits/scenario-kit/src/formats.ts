@@ -37,8 +37,9 @@ export function describeFormat<T>(what: string, format: Format<T>): void {
     test('every sample encodes to its frozen bytes and decodes from them', () => {
       const encoded = Object.entries(samples).map(([name, sample]) => [name, encode(sample).toHex()]);
       expect(Object.fromEntries(encoded)).toEqual(frozen);
-      for (const [name, text] of Object.entries(frozen))
+      for (const [name, text] of Object.entries(frozen)) {
         expect(decode(Uint8Array.fromHex(text)), name).toEqual(samples[name]);
+      }
     });
 
     test('the samples cover every type', () => {
