@@ -13,7 +13,7 @@ const ORIGINAL_TAX = new Set([20]);
 
 const ignore = () => undefined;
 /** An observer of state checks that reports none. */
-const SILENT = { onCheck: ignore, onNewRefusal: ignore };
+const SILENT = { onCheck: ignore };
 
 function removeSideFiles() {
   const spy = vi.spyOn(MemoryStorage.prototype, 'sideFile').mockReturnValue(undefined);

@@ -72,6 +72,23 @@ describe.each(PROTOCOL_NAMES)('format levels on %s', (protocol) => {
     await raised(s);
   });
 
+  test.each(['leader', 'follower'])(
+    'the level rises only to the lowest limit, which is that of the %s',
+    async (role) => {
+      const s = await scenario(protocol, { maxFormatLevel: new FormatRange(FLOOR - 1) });
+      const [limited, other, last] = IDS as [string, string, string];
+      await s.run(s.start(limited, { maxFormatLevel: new FormatRange(FLOOR - 1, FLOOR) }));
+      const unlimited = { maxFormatLevel: new FormatRange(FLOOR - 1, NEXT) };
+      await s.run(s.start(other, unlimited));
+      const leader = role === 'leader' ? limited : other;
+      if (s.leader() !== leader) await s.run(s.member(s.leader()).node.transferLeadership(leader));
+
+      await s.run(s.start(last, unlimited));
+      await s.advance(2 * ROUND_MS);
+      expect([s.leader(), levels(s)]).toEqual([leader, AT_FLOOR]);
+    },
+  );
+
   test('a member of an older release holds the level back, and the leader warns after ten minutes', async () => {
     const { s, old } = await mixedCluster();
     const leader = s.leader();

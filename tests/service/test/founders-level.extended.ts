@@ -2,7 +2,7 @@
 import { existsSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { FORMAT_LEVEL } from '@dsys/core/service/internal';
+import { FORMAT_LEVEL, FormatRange } from '@dsys/core/service/internal';
 import { openKv } from '@dsys/kv';
 import { freePort } from '@dsys/machine-kit/ports';
 import * as paxos from '@dsys/paxos/service';
@@ -14,6 +14,9 @@ import { FormatFloor } from '../../../packages/core/src/service/member/format-fl
 import { bank } from '../sharded-bank.ts';
 import { counter, secretOf } from './tcp-cluster.ts';
 import { IDS } from './virtual-cluster.ts';
+
+/** The floor is lowered, because the members would otherwise reach the newest level without the founders' level too. */
+const maxFormatLevel = new FormatRange(FORMAT_LEVEL - 1, FORMAT_LEVEL);
 
 const KINDS = {
   'a service on Raft': (options) => raft.replicate({ ...counter, ...options }),
@@ -31,7 +34,7 @@ test.each(Object.entries(KINDS))('%s starts at the newest level without any one 
     const members = Object.fromEntries(await Array.fromAsync(IDS, async (id) => [id, `127.0.0.1:${await freePort()}`]));
     const dirOf = (id: string) => join(root.path, absent, id);
     const start = (id: string, signal?: AbortSignal) =>
-      open({ name: 'shop', id, members, dir: dirOf(id), secret: secretOf('node'), log() {}, signal });
+      open({ name: 'shop', id, members, dir: dirOf(id), secret: secretOf('node'), log() {}, signal, maxFormatLevel });
     const hasFile = (id: string) => existsSync(join(dirOf(id), 'snapshots', 'founders-level.snap'));
     return { absent, start, hasFile };
   });

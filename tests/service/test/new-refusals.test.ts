@@ -51,15 +51,6 @@ describe.each(PROTOCOLS)('on %s', (_, testCluster) => {
     expect(await run(member('n1').query.count())).toBe(0);
   });
 
-  test('a member that has caught up names the command and the members that have its writes, once', async () => {
-    const { logs, run, member } = await oldCluster(MISSPELT);
-    for (const n of [1, 2]) await expect(run(member('n1').call.add(n))).rejects.toThrow('precison');
-
-    expect(logs.filter((line) => line.includes('has those writes'))).toEqual([
-      expect.stringMatching(/"add".*precison.*repair --from ID.* error$/),
-    ]);
-  });
-
   test('a replay starts if a later state check confirms the outcome', async () => {
     const { run, advance, member, upgrade } = await oldCluster({ ...MISSPELT, checkIntervalMs: 200 });
     await expect(run(member('n1').call.add(10))).rejects.toMatchObject({ name: 'CommandFailed' });
