@@ -5,7 +5,7 @@ import { PROTOCOLS } from './clusters-0.1.0.ts';
 import { HELD_LEVELS, RELEASED_LEVEL } from './releases.ts';
 import { type Plan, restartEach } from './rolling-upgrade.ts';
 import { checkShards } from './upgrade-shards.ts';
-import { checkDivergedUpgrade, checkDivergence, checkKv, checkQuorum, checkService } from './upgrade-tests.ts';
+import { checkDivergedUpgrade, checkDivergence, checkEarlyUpgrade, checkKv, checkQuorum, checkService } from './upgrade-tests.ts';
 
 const ROLLBACK: Plan = {
   restarts: [
@@ -36,6 +36,11 @@ describe.each([
 
   test('shards apply each transaction once, on both shards', () => checkShards(plan));
 });
+
+test.each(PROTOCOLS.flatMap((protocol) => HELD_LEVELS.map((level) => [protocol, level] as const)))(
+  'an upgraded member on %s waits while the others serve at level %i, until they remove the option',
+  (protocol, level) => checkEarlyUpgrade(protocol, level),
+);
 
 test('openQuorum() loses no write in an upgrade and a rollback', () => checkQuorum(ROLLBACK));
 

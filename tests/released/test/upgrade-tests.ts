@@ -7,8 +7,9 @@ import { freeAddresses } from './addresses.ts';
 import { type Api, apis, VERSIONS, type Version } from './apis.ts';
 import { NO_TIMEOUT_MS, THREE, until } from './clusters-0.0.0-beta.ts';
 import { type Protocol, toJson, valueOfEveryType } from './clusters-0.1.0.ts';
+import { LIST, upTo } from './clusters-0.8.0.ts';
 import { Tally } from './clusters-0.12.0.ts';
-import { FORMAT_LEVEL } from './levels.ts';
+import { FORMAT_LEVEL, MIN_FORMAT_LEVEL } from './levels.ts';
 import { RELEASED_LEVEL } from './releases.ts';
 import { type Plan, RollingUpgrade, Writes } from './rolling-upgrade.ts';
 
@@ -220,6 +221,51 @@ export async function checkDivergedUpgrade(protocol: Protocol, donor: string): P
   expect(await Promise.all(members.map((member) => member.read((state) => state.author)))).toEqual(
     Array(3).fill(donor),
   );
+}
+
+/** Checks that an upgrade without the step for a held cluster loses nothing, and that the step then completes it. */
+export async function checkEarlyUpgrade(protocol: Protocol, heldAt: number): Promise<void> {
+  const [addresses, folder] = [await freeAddresses(), newFolder('released-early-')];
+  const logged: string[] = [];
+  const start = async (id: string, version: Version, maxFormatLevel?: number) => {
+    const member = await replicateOf(
+      apis[version],
+      protocol,
+    )({
+      ...LIST,
+      name: 'early',
+      id,
+      dir: `${folder}/${id}`,
+      members: addresses,
+      maxFormatLevel,
+      timeoutMs: NO_TIMEOUT_MS,
+      log: (_, message) => void logged.push(`${id}: ${message}`),
+    });
+    onTestFinished(() => member.close());
+    return member;
+  };
+  const [n1, n2, n3] = await Promise.all(THREE.map((id) => start(id, 'released', heldAt)));
+  await n1.call.push(0);
+
+  await n3.close();
+  await expect(start('n3', 'current', heldAt)).rejects.toThrow('remove the option from all members');
+  const upgrading = start('n3', 'current');
+  await until(() => logged.some((line) => line.startsWith(`n3: waiting for format level ${MIN_FORMAT_LEVEL}`)));
+  await n1.call.push(1);
+  expect(n1.status().formatLevel.active).toBe(heldAt);
+
+  const members = [];
+  for (const held of [n1, n2]) {
+    await held.close();
+    members.push(await start(held.id, 'released'));
+  }
+  members.push(await upgrading);
+  await members[2].call.push(2);
+  for (const member of members) {
+    expect(await member.read(({ items }) => items), member.id).toEqual(upTo(3));
+    expect(member.status().formatLevel.active, member.id).toBe(RELEASED_LEVEL);
+    await member.checkState();
+  }
 }
 
 /** Checks that `@dsys/kv` keeps locks exclusive, leases alive, and writes and watches complete. */
