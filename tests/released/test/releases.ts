@@ -31,7 +31,7 @@ export const HELD_LEVELS: readonly number[] = [7];
 export const HELD_PBFT_VERSIONS: readonly number[] = [5];
 
 /** Number of runnable programs in the latest release's docs. */
-export const PAGE_PROGRAMS = 318;
+export const PAGE_PROGRAMS = 308;
 
 const VECTORS = join(import.meta.dirname, 'vectors');
 

@@ -121,7 +121,9 @@ describe('PBFT', () => {
     await prepareUnused(folder);
 
     const cluster = unusedClusterFile(await freeAddresses(FOUR), checkpointSlots);
-    const own = (name: string) => ({ cluster, dir: join(folder, name), log() {} });
+    const logged: string[] = [];
+    const log = (_: string, message: string): void => void logged.push(message);
+    const own = (name: string) => ({ cluster, dir: join(folder, name), log });
     function start(id: string, version: Version) {
       const options = { ...edgeCases(apis[version]), ...own(id), accept: () => true, nodeOptions: { threads: 0 } };
       return apis[version].replicateOnPbft(options).then(closedLater);
@@ -130,7 +132,7 @@ describe('PBFT', () => {
       const options = { definition: edgeCases(apis[version]), ...own('alice'), timeoutMs: NO_TIMEOUT_MS };
       return apis[version].connectToPbft(options).then(closedLater);
     }
-    return { connect, start };
+    return { connect, logged, start };
   }
 
   // With two members of each version, a checkpoint becomes stable only if both versions have the same state.
@@ -161,19 +163,17 @@ describe('PBFT', () => {
     },
   );
 
-  test("a new cluster refuses the call of the release's client until its last member has started", async () => {
-    const { connect, start } = await setUp(64);
+  test("a new cluster runs the first call of the release's client only after its last member has started", async () => {
+    const { connect, logged, start } = await setUp(64);
     await Promise.all(THREE.map((id) => start(id, 'current')));
     const db = await connect('released');
-    await expect(db.call.deposit(10)).rejects.toMatchObject({
-      name: 'NotApplied',
-      message: expect.stringContaining('n4'),
-    });
+    const failing = expect(db.call.changeInstances('first', true)).rejects.toThrow('on purpose');
+    await until(() => logged.includes('the new cluster refuses calls'));
 
-    const n4 = await start('n4', 'current');
-    await until(() => n4.formatVersion >= RELEASED_PBFT_VERSION);
-    await db.call.deposit(1, false);
-    expect(await db.query.contents()).toMatchObject({ account: { balance: 1 } });
+    await start('n4', 'current');
+    await failing;
+    // Below version 6, the tally would have kept its change.
+    expect(await db.query.contents()).toMatchObject({ tally: 0 });
   });
 
   // The current code has no newer version. Once it has, hold the version here, and test that the release refuses the new one.

@@ -5,7 +5,14 @@ import { PROTOCOLS } from './clusters-0.1.0.ts';
 import { HELD_LEVELS, RELEASED_LEVEL } from './releases.ts';
 import { type Plan, restartEach } from './rolling-upgrade.ts';
 import { checkShards } from './upgrade-shards.ts';
-import { checkDivergedUpgrade, checkDivergence, checkEarlyUpgrade, checkKv, checkQuorum, checkService } from './upgrade-tests.ts';
+import {
+  checkDivergedUpgrade,
+  checkDivergence,
+  checkEarlyUpgrade,
+  checkKv,
+  checkQuorum,
+  checkService,
+} from './upgrade-tests.ts';
 
 const ROLLBACK: Plan = {
   restarts: [
