@@ -86,7 +86,7 @@ describe('a strict test cluster', () => {
     const options = { types: { cell: Cell }, state: { items: [2, 1], cell: new Cell() } };
     const { run, db, close } = await strictCluster(
       { count },
-      { sorted: ({ items }) => original(items).sort() },
+      { sorted: (state) => original(state).items.sort() },
       options,
     );
     await expect(run(db.query.sorted())).rejects.toThrow(

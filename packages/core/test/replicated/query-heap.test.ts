@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { RESULT_KIND } from '../../src/replicated/log-format.ts';
+import { decodeCallResult, RESULT_KIND } from '../../src/replicated/log-format.ts';
 import { original } from '../../src/replicated/transactions/original.ts';
 import { Queue, TYPES } from './instance-types.ts';
 import { call, level7RunnerOf, runnerOf } from './runner.ts';
@@ -32,6 +32,32 @@ describe('if the heap is nearly full', () => {
       return state.list.length;
     };
     expect(() => withFullHeap().read(persist)).toThrow('heap');
+  });
+
+  test('a query that catches the error fails, whatever it then returns or throws', () => {
+    const catching = (instead: () => unknown) => (state) => {
+      try {
+        return scan(state);
+      } catch {
+        return instead();
+      }
+    };
+    for (const query of [catching(() => 0), catching(() => JSON.parse('{'))]) {
+      expect(() => withFullHeap().read(query)).toThrow('would exhaust the heap');
+      expect(() => decodeCallResult('scan', withFullHeap().execute('scan', null, query), [])).toThrow(
+        'would exhaust the heap',
+      );
+    }
+  });
+
+  test('a query that catches the error for each object causes one check, and the next query checks again', () => {
+    const answers = [false, true, true];
+    const runner = runnerOf(stateOf(), TYPES, { hasHeapRoom: () => answers.shift()! });
+    const skipping = (state) => {
+      for (let i = 0; i < 5; i++) expect(() => scan(state)).toThrow('heap');
+    };
+    expect(() => runner.read(skipping)).toThrow('would exhaust the heap');
+    expect([runner.read(scan), answers]).toEqual([2, [true]]);
   });
 
   test('a small query and a large command succeed', () => {

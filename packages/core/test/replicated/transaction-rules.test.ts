@@ -411,9 +411,9 @@ describe('original()', () => {
     expect(runner.state).toEqual(shop());
   });
 
-  test('returns the stored part in a query, until that changes the state', () => {
+  test('returns the stored records in a query, until that changes the state', () => {
     const state = shop();
-    const scan = ({ list }) => [original(list) === state.list, list.pop(), original(list) === list, original(5)];
+    const scan = ({ list }) => [original(list)[0] === state.list[0], list.pop(), original(list) === list, original(5)];
     expect(runnerOf(state).read(scan)).toEqual([true, { n: 2 }, true, 5]);
   });
 
