@@ -263,7 +263,7 @@ export const rows: readonly Row[] = [
     id: 'Q1g',
     sentence: 'Nodes of a restored cluster reuse the dots of old nodes with the same IDs.',
     file: 'src/storage/backup.ts',
-    find: 'versionName(id, 0, { life: 0, losses: MAX_NAMES + names.size })',
+    find: 'versionName(id, 0, { life: 0, losses: MAX_ACTORS + names.size })',
     replace: 'by',
     killedBy: ['test/storage/backup.test.ts'],
     regression: 'Q1: writes in a restored cluster do not reuse the dots of the old cluster',

@@ -20,10 +20,10 @@ import type { Fence } from '../message.ts';
 import type { KeyRecord, RequestId } from '../records/record.ts';
 import { compareDots, type Dot, isSeen, type Sibling } from '../records/version-vector.ts';
 import {
+  MAX_ACTOR_ID_BYTES,
+  MAX_ACTORS,
   MAX_COUNT,
   MAX_KEY_BYTES,
-  MAX_NAME_BYTES,
-  MAX_NAMES,
   MAX_NODES,
   MAX_SIBLINGS,
   MAX_VALUE_BYTES,
@@ -76,7 +76,7 @@ function isName(text: string): boolean {
 
 const isDigit = (code: number): boolean => code >= 48 && code <= 57;
 
-const ACTOR_ID = recurring(f.checked(f.string(MAX_NAME_BYTES), isName, 'an actor ID'));
+const ACTOR_ID = recurring(f.checked(f.string(MAX_ACTOR_ID_BYTES), isName, 'an actor ID'));
 
 function writeDot(writer: ByteWriter, { by, count }: Dot): void {
   ACTOR_ID.write(writer, by);
@@ -102,7 +102,7 @@ const SIBLING = f.nested<Sibling>(
 
 /** A version vector. */
 export const DOTS: f.Plain<readonly Dot[]> = f.ascending(
-  f.list(DOT, { maxCount: MAX_NAMES, minItemBytes: 3 }),
+  f.list(DOT, { maxCount: MAX_ACTORS, minItemBytes: 3 }),
   ({ by }) => by,
   'actor IDs in ascending order',
 );

@@ -15,9 +15,9 @@ export const MAX_KEY_BYTES = 1_024;
 /** Maximum size of a value. */
 export const MAX_VALUE_BYTES: number = 16 << 20;
 /** Maximum length of an actor ID: a node ID and three numbers. */
-export const MAX_NAME_BYTES = 300;
+export const MAX_ACTOR_ID_BYTES = 300;
 /** Maximum number of entries in a key's version vector. Each lost disk adds one. */
-export const MAX_NAMES = 1_024;
+export const MAX_ACTORS = 1_024;
 /** Maximum number of siblings in a merged record. */
 export const MAX_SIBLINGS = 4_096;
 /** Maximum number of set elements or map fields after an update. */

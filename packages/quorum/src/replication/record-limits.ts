@@ -1,7 +1,7 @@
 /** The limits on what a replica stores: siblings, CRDT entries, bytes and hints. */
 
 import type { NodeId } from '@dsys/transport';
-import { MAX_COUNT, MAX_ENTRIES, MAX_METADATA_BYTES, MAX_NAMES } from '../codec/limits.ts';
+import { MAX_ACTORS, MAX_COUNT, MAX_ENTRIES, MAX_METADATA_BYTES } from '../codec/limits.ts';
 import type { RefusalReason } from '../message.ts';
 import { type KeyRecord, metadataBytesOf, valueBytesOf } from '../records/record.ts';
 import type { Versions } from '../records/version-vector.ts';
@@ -34,7 +34,7 @@ export function isWithinLimits(s: QuorumState, home: NodeId, latest: KeyRecord |
   const { settings } = s;
   if (home !== s.id && latest === null && hintCountOf(s) >= settings.maxHints) return false;
   return (
-    (merged.type === 'register' ? merged.stamp.count <= MAX_COUNT : merged.seen.length <= MAX_NAMES) &&
+    (merged.type === 'register' ? merged.stamp.count <= MAX_COUNT : merged.seen.length <= MAX_ACTORS) &&
     valueBytesOf(merged) <= maxRecordValueBytes(s) &&
     metadataBytesOf(merged) <= MAX_METADATA_BYTES
   );

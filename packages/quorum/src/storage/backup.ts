@@ -8,7 +8,7 @@
 import { BrandedError } from '@dsys/codec';
 import { encodeBackupPart, type PartsFormat, readParts } from '@dsys/core/snapshots';
 import type { NodeId } from '@dsys/transport';
-import { MAX_NAMES } from '../codec/limits.ts';
+import { MAX_ACTORS } from '../codec/limits.ts';
 import { decodeRecord, encodeRecords } from '../codec/records.ts';
 import { identityOf, planOf, type RingPlan, rulesOf } from '../configuration/cluster.ts';
 import { REST } from '../rebalancing/ring-transition.ts';
@@ -145,7 +145,7 @@ export function inNewStore(record: KeyRecord, id: NodeId): KeyRecord | null {
 
   // The new actor IDs have equal length, so they sort in the same order as the old ones.
   for (const { by } of siblings) {
-    if (!names.has(by)) names.set(by, versionName(id, 0, { life: 0, losses: MAX_NAMES + names.size }));
+    if (!names.has(by)) names.set(by, versionName(id, 0, { life: 0, losses: MAX_ACTORS + names.size }));
   }
 
   return {

@@ -3,7 +3,7 @@ import { below, seededRandom } from '@dsys/core';
 import { expect, test } from 'vitest';
 import { digestOf } from '../../src/anti-entropy/digest.ts';
 import { branchHashes, cloneTree, digestsIn, emptyTree, leafHash, leafOf } from '../../src/anti-entropy/merkle-tree.ts';
-import { MAX_COUNT, MAX_NAMES } from '../../src/codec/limits.ts';
+import { MAX_ACTORS, MAX_COUNT } from '../../src/codec/limits.ts';
 import { encodeRecords } from '../../src/codec/records.ts';
 import { checkCluster, preferenceListOf } from '../../src/configuration/cluster.ts';
 import { isDeleted } from '../../src/records/record.ts';
@@ -143,12 +143,12 @@ test('a replica refuses a merge whose version vector it could not decode', () =>
     const others = Array.from({ length: length - 1 }, (_, i) => ({ by: `1.0.${1_000 + i}@${id}`, count: 1 }));
     return { ...record, seen: [...others, ...record.seen] };
   };
-  for (const record of [withActors('a', MAX_NAMES - 1), withActors('b', 1)])
+  for (const record of [withActors('a', MAX_ACTORS - 1), withActors('b', 1)])
     expect(inject(harness, 'n2', 'n1', store('k', record))).toEqual([]);
   expect(inject(harness, 'n2', 'n1', store('k', withActors('c', 1)))).toMatchObject([{ type: 'refused' }]);
   harness.flush('n1');
   harness.restart('n1');
-  expect(durable(harness, 'n1', 'k').seen).toHaveLength(MAX_NAMES);
+  expect(durable(harness, 'n1', 'k').seen).toHaveLength(MAX_ACTORS);
 });
 
 test('a replica refuses a timestamp that it could not decode', () => {
