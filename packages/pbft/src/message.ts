@@ -206,7 +206,10 @@ export type PbftMessage = InEpoch &
     | { readonly type: 'suspect'; readonly suspicions: readonly Suspicion[] }
     /** Vouches, optionally with their requests. A request with f + 1 vouches needs no valid signature. Format version 2. */
     | { readonly type: 'vouch'; readonly vouches: readonly Vouch[]; readonly requests: readonly Request[] }
-    /** A PRE-PREPARE for the backups that reject some of its requests without vouches. Format version 2. */
+    /**
+     * A PRE-PREPARE with vouches for its requests. A backup that cannot verify a request, for example because it lacks
+     * the client's key, accepts f + 1 vouches in place of the signature. Format version 2.
+     */
     | {
         readonly type: 'vouchedPrePrepare';
         readonly vote: Vote;

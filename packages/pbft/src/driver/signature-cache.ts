@@ -12,7 +12,7 @@ import { keyOf, Recent } from './recent.ts';
 import type { Signed, Verifiers } from './verifiers.ts';
 
 /** A signature that is not in the cache. */
-interface Open {
+interface UncachedSignature {
   /** The signature as a cache key. */
   readonly name: string;
   readonly payload: SignedPayload;
@@ -39,19 +39,19 @@ export class SignatureCache {
 
   /** Whether all signatures are valid. The result is synchronous if all are cached. */
   areValid(payloads: readonly SignedPayload[]): boolean | Promise<boolean> {
-    const open: Open[] = [];
+    const uncached: UncachedSignature[] = [];
     for (const payload of payloads) {
       if (!isSigned(payload.signature)) return false;
       const name = keyOf(payload.signature);
       // The payload includes its signer, so a cached signature cannot be attributed to another signer.
-      if (!this.known.get(name, payload.text)) open.push({ name, payload });
+      if (!this.known.get(name, payload.text)) uncached.push({ name, payload });
     }
-    return open.length === 0 || this.check(open);
+    return uncached.length === 0 || this.check(uncached);
   }
 
-  private async check(open: readonly Open[]): Promise<boolean> {
-    const fresh = open.filter(({ name }) => !this.inFlight.has(name));
-    const others = new Set(open.map(({ name }) => this.inFlight.get(name)).filter((each) => each !== undefined));
+  private async check(uncached: readonly UncachedSignature[]): Promise<boolean> {
+    const fresh = uncached.filter(({ name }) => !this.inFlight.has(name));
+    const others = new Set(uncached.map(({ name }) => this.inFlight.get(name)).filter((each) => each !== undefined));
     if (fresh.length > 0) {
       const verdict = this.verify(fresh);
       const forOthers = verdict.catch(() => false);
@@ -66,13 +66,13 @@ export class SignatureCache {
     await Promise.all(others);
 
     // The other frame may have been rejected because of a signature that is not in this one.
-    const left = open.filter(({ name, payload }) => !this.known.get(name, payload.text));
+    const left = uncached.filter(({ name, payload }) => !this.known.get(name, payload.text));
     return left.length === 0 || this.check(left);
   }
 
-  private async verify(open: readonly Open[]): Promise<boolean> {
+  private async verify(uncached: readonly UncachedSignature[]): Promise<boolean> {
     const signed: Signed[] = [];
-    for (const { payload } of open) {
+    for (const { payload } of uncached) {
       const { signer, text: message, signature } = payload;
       const found =
         signer.type === 'replica' ? this.replicas.get(signer.id) : this.clients.keyOf(signer.client, this.cluster);
@@ -83,7 +83,7 @@ export class SignatureCache {
 
     if (!(await this.verifiers.verify(signed))) return false;
 
-    for (const { name, payload } of open) this.known.set(name, payload.text, true);
+    for (const { name, payload } of uncached) this.known.set(name, payload.text, true);
     return true;
   }
 }

@@ -183,7 +183,10 @@ function vouchesFor(s: PbftState, requests: readonly Request[]): readonly Vouch[
   });
 }
 
-/** Repeats a PRE-PREPARE with the vouches for its requests, if there are any. */
+/**
+ * Lets a backup accept a batch although it cannot verify one of its requests, by repeating the PRE-PREPARE with f + 1
+ * vouches for that request. Sends nothing if no request has as many.
+ */
 export function sendVouchedProposal(
   s: PbftState,
   { vote, batch }: { readonly vote: Vote; readonly batch: readonly Request[] },
