@@ -45,7 +45,7 @@ export class ServiceNode<S> implements ScheduledNode {
     this.around = around;
   }
 
-  /** The running service, or null. */
+  /** What the system's `start` returned. It is null until `start` has resolved, and after a crash. */
   get service(): S | null {
     return this.life?.service ?? null;
   }
