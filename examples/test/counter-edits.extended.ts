@@ -11,9 +11,6 @@ const COUNTER = README.split(/```(?:js)?\n/).find((block) => block.includes("nam
 const STATE = 'state: { count: 0 }';
 const ADD = '(state, n) => (state.count += n)';
 
-/** A member that applied the last call after its closing snapshot replays it, and reports the edit before the field. */
-const fieldOrEdit = (path: string) => new RegExp(`${RegExp.escape(path)}|A call of "add" .* now writes other values`);
-
 /** Pairs of a text and its replacement. */
 type Edits = [string, string][];
 
@@ -49,7 +46,7 @@ async function firstRun() {
     rmSync(join(cwd, 'data'), { recursive: true });
   }
 
-  await expectOutput('2');
+  await expectOutput('1');
   return { run, expectOutput, deleteData };
 }
 
@@ -62,6 +59,19 @@ function pasting(message: string): Edits[number] {
   ];
 }
 
+test('the data survives a failed call, its correction and a restart', async () => {
+  const { run, expectOutput } = await firstRun();
+  const { stderr } = await run(
+    [ADD, '(state, n) => (state.count += n > 1 ? n.tofixed() : n)'],
+    ['await n1.call.add(1);', 'await n1.call.add(1); await n1.call.add(10);'],
+  );
+  expect(stderr).toContain('n.tofixed is not a function');
+
+  // The correction also changes what the call before the failure would write.
+  await expectOutput('24', ['n > 1 ? n.tofixed() : n', '2 * n']);
+  await expectOutput('46');
+});
+
 test('a new command with a new field works after pasting the printed migration', async () => {
   const { run, expectOutput } = await firstRun();
   const { stderr } = await run(
@@ -70,7 +80,7 @@ test('a new command with a new field works after pasting the printed migration',
     ['call.add(1)', 'call.jump()'],
   );
   expect(stderr).toContain('lacks state.step');
-  await expectOutput('22', pasting(stderr));
+  await expectOutput('11', pasting(stderr));
 });
 
 test('a field that the existing command counts is named, and works on new data', async () => {
@@ -78,18 +88,19 @@ test('a field that the existing command counts is named, and works on new data',
   const { stderr } = await run(
     [STATE, 'state: { count: 0, calls: 0 }'],
     ['(state.count += n)', '[(state.count += n), ++state.calls]'],
+    ['(state) => state.count', '(state) => [state.count, state.calls]'],
   );
-  expect(stderr).toMatch(fieldOrEdit('state.calls'));
+  expect(stderr).toContain('state.calls');
   deleteData(stderr);
-  await expectOutput('[ 2, 2 ]');
+  await expectOutput('[ 1, 1 ]');
 });
 
 test('a renamed field is named, and works on new data', async () => {
   const { run, expectOutput, deleteData } = await firstRun();
   const { stderr } = await run([STATE, 'state: { total: 0 }'], ['state.count', 'state.total']);
-  expect(stderr).toMatch(fieldOrEdit('state.total'));
+  expect(stderr).toContain('state.total');
   deleteData(stderr);
-  await expectOutput('2');
+  await expectOutput('1');
 });
 
 test('a number that becomes a Map is named, and keeps its value in the printed migration', async () => {
@@ -97,9 +108,10 @@ test('a number that becomes a Map is named, and keeps its value in the printed m
   const { stderr } = await run(
     [STATE, 'state: { count: new Map() }'],
     [ADD, `[${ADD}, ({ count }, n) => count.set('all', count.get('all') + n).get('all')]`],
+    ['(state) => state.count', "(state) => state.count.get('all')"],
   );
   expect(stderr).toContain('lacks the Map state.count');
-  await expectOutput('4', pasting(stderr), ['CONVERT(state.count)', "new Map([['all', state.count]])"]);
+  await expectOutput('2', pasting(stderr), ['CONVERT(state.count)', "new Map([['all', state.count]])"]);
 });
 
 test('a to-do list in place of the counter is refused, and works on new data', async () => {
@@ -108,8 +120,9 @@ test('a to-do list in place of the counter is refused, and works on new data', a
     [STATE, 'state: { todos: [] }'],
     [`add: ${ADD}`, 'addTodo: (state, todo) => state.todos.push(todo)'],
     ['call.add(1)', "call.addTodo('shop')"],
+    ['(state) => state.count', '(state) => state.todos.length'],
   );
   expect(stderr).toMatch(/the command "add"|state.todos/);
   deleteData(stderr);
-  await expectOutput('2');
+  await expectOutput('1');
 });

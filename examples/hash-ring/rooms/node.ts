@@ -85,8 +85,10 @@ const server = createServer(async (request, response) => {
 await once(server.listen(port, '127.0.0.1'), 'listening');
 console.log('ready');
 
-process.once('SIGTERM', async () => {
+async function shutDown(): Promise<void> {
   await group.close();
   await new Promise((resolve) => server.close(resolve));
   await kv.close();
-});
+}
+
+process.on('SIGINT', shutDown).on('SIGTERM', shutDown);

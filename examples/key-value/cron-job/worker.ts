@@ -26,7 +26,9 @@ async function writeReport({ tick, signal, guard }: Run): Promise<void> {
 // If an instance dies during a run, the job resumes once its lease has expired.
 const schedule = kv.every('jobs/report', 500, writeReport, { ttlSeconds: 3 });
 
-process.once('SIGTERM', async () => {
+async function shutDown(): Promise<void> {
   await schedule.close();
   await kv.close();
-});
+}
+
+process.on('SIGINT', shutDown).on('SIGTERM', shutDown);

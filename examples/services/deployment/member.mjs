@@ -30,7 +30,7 @@ const dir = join(env.DATA_DIR, env.CLUSTER);
 
 let db;
 const stop = () => (db ? db.close() : process.exit());
-process.once('SIGTERM', stop).once('SIGINT', stop);
+process.on('SIGTERM', stop).on('SIGINT', stop);
 
 const print = (level, message, fields) => console.log(JSON.stringify({ level, message, ...fields }));
 const CREATE_REMEDY =

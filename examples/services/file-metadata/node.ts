@@ -10,7 +10,7 @@ const REMOVED_STATUS = 78;
 
 // Stopping must also work while the node is waiting for the other members.
 const stopping = new AbortController();
-for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => stopping.abort());
+for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stopping.abort());
 
 try {
   const service = await replicate({

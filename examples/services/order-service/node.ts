@@ -16,7 +16,7 @@ function start() {
 try {
   const db = await start();
   // close() hands over the leadership, and takes the snapshot that lets the next release retire code.
-  process.once('SIGTERM', () => void db.close());
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void db.close());
   console.log('ready');
 } catch (error) {
   console.error((error as Error).message);

@@ -3,5 +3,5 @@ import { replicateShard } from '@dsys/raft/shards';
 import { bank } from './bank.ts';
 
 const member = await replicateShard(bank, { name: 'bank', ...JSON.parse(process.argv[2]!) });
-process.once('SIGTERM', () => void member.close());
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void member.close());
 console.log('ready');

@@ -9,5 +9,5 @@ import { accept, ledger } from './ledger.ts';
 const [cluster, dir] = process.argv.slice(2) as [string, string];
 const member = await replicate({ ...ledger, accept, cluster, dir });
 member.on('closed', ({ error }) => process.exit(error === null ? 0 : 1));
-process.once('SIGTERM', () => void member.close());
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void member.close());
 console.log(`${member.id} runs`);

@@ -23,7 +23,7 @@ const db = await replicate({
   admin: env['ADMIN'],
   pauseAlarm: env['PAUSE_ALARM'] === 'true',
 });
-for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => void db.close());
+for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => void db.close());
 db.on('closed', ({ error }) => {
   if (error !== null) throw error;
 });
