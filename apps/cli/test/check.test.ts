@@ -43,7 +43,7 @@ describe('dsys check', () => {
   process 1  put 1 → 1   ├───────┤
   process 2  get → null                  ├───────┤   can’t come next
 
-  These can come first: put 1 → 1.
+  After “put 1” (line 1), the state of x is 1. The result of “get → null” of process 2 (line 4) contradicts that state. No other order that the operations’ times allow explains all results.
 `);
   });
 
@@ -52,6 +52,15 @@ describe('dsys check', () => {
     const { out } = await dsys(['check', '-'], { stdin: `${honest}\n${read}` });
     expect(out).toContain('process 3  get → 99 (line 7)  ├');
     expect(out).toContain('No operation wrote 99 to x, but “get → 99” of process 3 (line 7) returned it.');
+  });
+
+  test('the text and the drawing have the states of the whole history, not of the counterexample alone', async () => {
+    const appends = ['a', 'b', 'c'].flatMap((value) => [event(1, 'invoke', 'append', value), event(1, 'ok', 'append')]);
+    const stdin = lines(...appends, event(1, 'invoke', 'get'), event(1, 'ok', 'get', 'ab'));
+    const [text, page] = (await dsys(['check', '--html', '-', '-'], { stdin })).out.split('<!doctype html>');
+    expect(text).toContain('the state is abc.');
+    expect(page!.match(/(?<=class="state"[^>]*>)[^<]*/g)).toEqual(['null', 'a', 'ab', 'abc']);
+    expect(page).toContain('does not depend on the grey operations');
   });
 
   test('refuses a history that is not UTF-8, in which different values would look equal', async () => {
@@ -234,7 +243,7 @@ describe('a long counterexample', () => {
     expect(out).toMatch(
       /process 2 {2}acquire.*┤\n {2}process 3 {2}acquire.*can’t come next\n {2}… and 392 other operations/,
     );
-    expect(out).toContain('These can come first: 396 operations, then acquire');
+    expect(out).toMatch(/After 391 other operations, .* and “acquire” \(line 802\), the state is held by 2\./);
   });
 
   test('is complete in JSON', async () => {

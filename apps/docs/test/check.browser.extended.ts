@@ -77,12 +77,13 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     async function check(...calls: Call[]): Promise<string> {
       await page.fill('textarea', ndjsonOf(...calls));
       await load('Check it');
+      await page.locator('.check-verdict').waitFor();
       expect(await page.locator('.check-verdict').count()).toBe(1);
       expect(await overflow(page)).toBeLessThanOrEqual(0);
       return textOf(page, '.check-verdict');
     }
 
-    expect(await check([2, 'write', 1], [2, 'write', 2], [1, 'read', 1])).toContain('“read → 1” of client 1');
+    expect(await check([2, 'write', 1], [2, 'write', 2], [1, 'read', 1])).toContain('“read → 1” of process 1 (line 6)');
     const writes = Array.from({ length: 80 }, (_, i) => [0, 'write', i + 1] as const);
     expect(await check(...writes)).toContain('Linearizable.');
     expect(await textOf(page, '.kit')).not.toMatch(/not linearizable/i);
@@ -131,6 +132,75 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
     expect(await textOf(page, '.check-unchecked')).toContain('not about this text');
     await reload(page);
     expect(await page.inputValue('textarea')).toBe('');
+    await close();
+  });
+
+  async function openOnPhone() {
+    const watched = await openPage(site, { viewport: { width: 360, height: 760 } });
+    const { page } = watched;
+    await visit(page, site.url + PATH);
+    async function check(text: string): Promise<void> {
+      await page.fill('textarea', text);
+      await page.getByRole('button', { name: 'Check it' }).press('Enter');
+    }
+    return { ...watched, check, states: () => page.locator('.line-copy .state').allTextContents() };
+  }
+
+  test('an explanation has the states of the whole history, also on the board and after a byte order mark', async () => {
+    const { page, check, states, close } = await openOnPhone();
+    await check(`\uFEFF${ndjsonOf([1, 'append', 'a'], [1, 'append', 'b'], [1, 'append', 'c'], [1, 'get', 'ab'])}`);
+    expect(await textOf(page, '.check-verdict')).toMatch(/the state is abc\..*of process 1 \(line 8\)/s);
+    expect(await states()).toEqual(['null', 'a', 'ab', 'abc']);
+
+    await check(ndjsonOf(...[1, 2, 3, 4].map((value): Call => [1, 'write', value]), [1, 'read', 3]));
+    await page.getByRole('button', { name: 'Edit it on the board' }).press('Enter');
+    expect(await textOf(page, '.check-verdict')).toMatch(/the state is 4\..*of client 1/s);
+    expect(await states()).toEqual(['null', '1', '2', '3', '4']);
+    expect(await textOf(page, '.check-how')).toContain('grey operations');
+    expect(await textOf(page, '.check-unchecked')).toBe('');
+    await close();
+  });
+
+  test('on a phone, the wrong operation is in view, in the result and on the board', async () => {
+    const { page, check, close } = await openOnPhone();
+    async function expectInView(): Promise<void> {
+      const { x, width } = (await page.locator('.line-bar.refused').boundingBox())!;
+      expect(x).toBeGreaterThan(0);
+      expect(x + width).toBeLessThan(360);
+    }
+
+    await check(ndjsonOf([1, 'write', 1], [1, 'write', 2], [1, 'write', 3], [2, 'read', 1]));
+    await expectInView();
+    await page.getByRole('button', { name: 'Edit it on the board' }).press('Enter');
+    await expectInView();
+    await page.getByRole('button', { name: 'stale read', exact: true }).press('Enter');
+    await expectInView();
+    await close();
+  });
+
+  test('a hard history shows progress, can be stopped by keyboard, and ends with a next step', async () => {
+    const { page, check, close } = await openOnPhone();
+    const writes = ndjsonOf(...Array.from({ length: 28 }, (_, i): Call => [i, 'write', i % 9])).split('\n');
+    const overlapping = [0, 1].flatMap((parity) => writes.filter((_, i) => i % 2 === parity));
+    const text = [...overlapping, ndjsonOf([0, 'read', 1], [0, 'read', 2])].join('\n');
+
+    // The search continues only while the test lets time pass.
+    await page.clock.install();
+    await page.clock.pauseAt((await page.evaluate(() => Date.now())) + 60_000);
+    await check(text);
+    expect(await textOf(page, '.check-running')).toContain('of at most 3,000,000 steps');
+    await page.keyboard.press('Tab');
+    expect(await textOf(page, ':focus')).toBe('Stop');
+    await page.keyboard.press('Enter');
+    await page.clock.resume();
+    expect(await textOf(page, '.check-verdict')).toContain('You stopped the search.');
+    await reload(page);
+    expect(await textOf(page, '.check-verdict')).toContain('You stopped the search.');
+
+    await check(text);
+    await page.locator('progress:not([value="0"])').waitFor();
+    expect(await textOf(page, '.check-verdict')).toMatch(/Undecided.*write each value only once.*dsys check/s);
+    expect(await axe(page, 'main')).toEqual([]);
     await close();
   });
 

@@ -3,13 +3,22 @@ import { describe, expect, test } from 'vitest';
 import { testOf } from '../demos/check/code.ts';
 import { type Action, checkDemo } from '../demos/check/demo.ts';
 import { EXAMPLES } from '../demos/check/examples.ts';
-import { type EditableHistory, importHistory, type JudgedHistory } from '../demos/check/import.ts';
+import { importHistory, type JudgedHistory } from '../demos/check/import.ts';
 import { kindOf } from '../demos/check/models.ts';
 import { ndjsonOf, type Packed, packed } from '../demos/check/operation.ts';
 import { checkBoard, lines, timeLineOf } from '../demos/check/results.ts';
 import { emptyHistory, record } from '../demos/kit/history.ts';
 import { digestOf, Replay } from '../demos/kit/replay.ts';
 import { decodeRun, encodeRun } from '../demos/kit/run.ts';
+
+/** Runs the check to its end. */
+function checked(...args: Parameters<typeof importHistory>) {
+  const checking = importHistory(...args);
+  for (;;) {
+    const { done, value } = checking.next();
+    if (done) return value;
+  }
+}
 
 function play(...actions: Action[]) {
   const history = actions.reduce(record<Action>, emptyHistory<Action>());
@@ -128,7 +137,7 @@ describe('histories in and out', () => {
       const text = ndjsonOf(state.drawn);
       const verdict = checkBoard(state).linear.verdict;
       expect(linearizable(parseHistory(text), kindOf(kind).model).verdict).toBe(verdict);
-      const { operations } = importHistory(text, kindOf(kind)) as EditableHistory;
+      const { editable: operations } = checked(text, kindOf(kind));
       expect(checkBoard(play({ type: 'bring', kind, operations }).state).linear.verdict).toBe(verdict);
     }
   });
@@ -142,14 +151,12 @@ describe('histories in and out', () => {
       .flat()
       .map((event) => JSON.stringify(event))
       .join('\n');
-  const imported = (text: string) => importHistory(text, kindOf('register'));
+  const imported = (text: string) => checked(text, kindOf('register'));
   const judged = (text: string) => imported(text) as JudgedHistory;
   const writes = (count: number): object[] => Array.from({ length: count }, (_, i) => done(1, 'write', i + 1)).flat();
 
   test('processes keep their numbers on the board and in the export', () => {
-    const { operations } = imported(
-      ndjson(done(2, 'write', 1), done(2, 'write', 2), done(1, 'read', 1)),
-    ) as EditableHistory;
+    const { editable: operations } = imported(ndjson(done(2, 'write', 1), done(2, 'write', 2), done(1, 'read', 1)));
     const { state } = play({ type: 'bring', kind: 'register', operations });
     expect(checkBoard(state).linear).toMatchObject({ witness: { refused: [{ process: 1 }] } });
     expect(operationsOf(parseHistory(ndjsonOf(state.drawn))).map(({ process }) => process)).toEqual([2, 2, 1]);
@@ -186,11 +193,34 @@ describe('histories in and out', () => {
   });
 
   test('a JSON array and EDN are read like NDJSON', () => {
-    const expected = imported(ndjson(done(1, 'write', 3)));
-    expect(imported(JSON.stringify(done(1, 'write', 3)))).toEqual(expected);
+    const expected = imported(ndjson(done(1, 'write', 3))).editable;
+    expect(expected).toHaveLength(1);
+    expect(imported(JSON.stringify(done(1, 'write', 3))).editable).toEqual(expected);
     expect(
-      imported('{:process 1 :type :invoke :f :write :value 3}\n{:process 1 :type :ok :f :write :value 3}'),
+      imported('{:process 1 :type :invoke :f :write :value 3}\n{:process 1 :type :ok :f :write :value 3}').editable,
     ).toEqual(expected);
+  });
+
+  test('a byte order mark changes nothing, in any format', () => {
+    const events = done(1, 'write', 3);
+    for (const text of [
+      ndjson(events),
+      JSON.stringify(events, null, 2),
+      '{:process 1 :type :invoke :f :write :value 3}',
+    ]) {
+      expect(imported(`\uFEFF${text}`)).toEqual({ ...imported(text), type: 'judged' });
+    }
+  });
+
+  test('a hard history reports its progress, so that the page can stop it', () => {
+    const writing = Array.from({ length: 28 }, (_, i) => done(i, 'write', i % 9));
+    const text = ndjson(
+      writing.map(([call]) => call),
+      writing.map(([, ok]) => ok),
+      done(0, 'read', 1),
+      done(0, 'read', 2),
+    );
+    expect([...importHistory(text, kindOf('register')).take(2)]).toEqual([5_000, 10_000]);
   });
 
   test('an error names its line, counted from 1, and the event if the line has several', () => {
@@ -230,8 +260,8 @@ describe('histories in and out', () => {
 
   test('a chosen model checks the history, or is refused with the model that can', () => {
     const text = ndjson(writes(2), done(2, 'read', 1));
-    const withModel = (id: string) => importHistory(text, kindOf(id), { isChosen: true });
-    expect(withModel('cas-register')).toMatchObject({ type: 'editable', kind: { id: 'cas-register' } });
+    const withModel = (id: string) => checked(text, kindOf(id), { isChosen: true });
+    expect(withModel('cas-register')).toMatchObject({ type: 'judged', kind: { id: 'cas-register' } });
     expect(withModel('kv')).toMatchObject({ kind: { id: 'kv' }, verdicts: { linear: { verdict: 'illegal' } } });
     expect(withModel('queue')).toEqual({
       type: 'refused',

@@ -1,6 +1,6 @@
 /**
  * Explains a verdict in words. A witness omits the operations that its contradiction does not need, so a sentence about
- * what was or was not written must consult the whole history.
+ * a state, or about what was or was not written, must consult the whole history.
  */
 import {
   type HistoryEvent,
@@ -11,19 +11,9 @@ import {
   type Verdict,
   type Witness,
 } from '@dsys/check';
-import { callText, listed, statesOf, stateText, valueText } from './labels.ts';
-import { type LocatedEvent, placeOfOperation } from './places.ts';
-
-/** A history with the model that it was checked against. If its events have lines, the sentences name them. */
-export interface Checked {
-  readonly history: readonly LocatedEvent[];
-  readonly model: Model<unknown>;
-  /** Names a process. */
-  readonly nameOf?: (process: string | number) => string;
-}
-
-/** Maximum number of operations that a sentence names in one list. */
-const MAX_NAMED = 10;
+import { type Checked, deadEndOf, MAX_NAMED } from './dead-end.ts';
+import { callText, listed, stateText, valueText } from './labels.ts';
+import { placeOfOperation } from './places.ts';
 
 /** Explains a verdict. */
 export function verdictSentence(verdict: Verdict, checked: Checked): string {
@@ -35,41 +25,43 @@ export function verdictSentence(verdict: Verdict, checked: Checked): string {
       }
       return 'One order of the operations explains all results, and each takes effect between its call and its response.';
     case 'unknown':
-      return 'The search reached its step limit before it had tried every order.';
+      return (
+        'The search reached its step limit before it had tried every order. To shorten it, record fewer operations that overlap' +
+        (checked.model.seen === undefined ? '.' : ', or write each value only once.')
+      );
     case 'illegal':
       return unwrittenValueSentence(verdict.witness, checked) ?? contradictionSentence(verdict.witness, checked);
   }
 }
 
-function contradictionSentence({ prefix, refused, key, operations }: Witness, checked: Checked): string {
+function contradictionSentence(witness: Witness, checked: Checked): string {
+  const { prefix, refused, key, operations } = witness;
   if (refused.length === 0) return `No order of these ${operations.length} operations explains all their results.`;
 
   const { history, model } = checked;
-  const blamed = listed([...refused.slice(0, MAX_NAMED).map((each) => described(each, checked)), ...unnamed(refused)]);
-  const isOne = refused.length === 1;
-  const results = `${isOne ? 'result' : 'results'} of ${blamed}`;
+  const named = refused.slice(0, MAX_NAMED).map((each) => described(each, checked));
+  const blamed = listed([...named, ...others(refused.length - named.length)]);
+  const [results, contradict] = refused.length === 1 ? ['result', 'contradicts'] : ['results', 'contradict'];
+  const ending = (last: readonly Operation[], total: number): string =>
+    listed([...others(total - last.length), ...last.map((each) => quoted(each) + placeOfOperation(history, each))]);
 
-  // With an empty prefix, the witness starts in the initial state, which the object may have left long before.
-  const mayHaveChanged = (each: Operation): boolean =>
-    each.key === key &&
-    model.isRead?.(each) !== true &&
-    refused.some(({ id, end }) => each.id !== id && each.start < end);
-  if (prefix.length === 0 && operationsOf(history).some(mayHaveChanged)) {
-    return `No order of the operations${key === '' ? '' : ` on ${key}`} explains the ${results}.`;
+  const deadEnd = deadEndOf(witness, checked);
+  if (deadEnd === null) {
+    const where = key === '' ? '' : ` on ${key}`;
+    const together = prefix.length === 0 ? '' : ` together with ${ending(prefix.slice(-MAX_NAMED), prefix.length)}`;
+    return `No order of the operations${where} explains the ${results} of ${blamed}${together}.`;
   }
 
-  const held = statesOf(model, prefix).at(-1) ?? stateText(model, model.init);
+  const when = deadEnd.order.length === 0 ? 'Initially' : `After ${ending(deadEnd.named, deadEnd.order.length)}`;
   const object = key === '' ? 'the state' : `the state of ${key}`;
-  const named = prefix.slice(-MAX_NAMED).map((each) => quoted(each) + placeOfOperation(history, each));
-  const when = prefix.length === 0 ? 'Initially' : `After ${listed([...unnamed(prefix), ...named])}`;
   return (
-    `${when}, ${object} is ${held}. The ${results} ${isOne ? 'contradicts' : 'contradict'} that state. ` +
+    `${when}, ${object} is ${stateText(model, deadEnd.state)}. The ${results} of ${blamed} ${contradict} that state. ` +
     'No other order that the operations’ times allow explains all results.'
   );
 }
 
 /** Explains a witness in which an operation returned a value that nobody had written, or else returns null. */
-export function unwrittenValueSentence({ key, refused }: Witness, checked: Checked): string | null {
+function unwrittenValueSentence({ key, refused }: Witness, checked: Checked): string | null {
   const { history, model } = checked;
   const readers = refused.filter((each) => returnsWrittenValue(each, model));
   if (readers.length === 0) return null;
@@ -132,7 +124,6 @@ function described(operation: Operation, { history, nameOf = (process) => `proce
 }
 
 /** Returns the list item that counts the remaining operations, if there are any. */
-function unnamed({ length }: readonly Operation[]): string[] {
-  const count = length - MAX_NAMED;
+function others(count: number): string[] {
   return count > 0 ? [`${count.toLocaleString('en-US')} other operation${count === 1 ? '' : 's'}`] : [];
 }

@@ -7,11 +7,12 @@
  */
 
 export { anomalySection, anomalyText } from './anomaly.ts';
-export { type Checked, unwrittenValueSentence, verdictSentence } from './explanation.ts';
+export { type Checked, counterexampleOf } from './dead-end.ts';
+export { verdictSentence } from './explanation.ts';
 export { callText, listed, valueText } from './labels.ts';
 export { htmlPage, type Section } from './page.ts';
 export { PALETTE } from './palette.ts';
-export { moments, type Pictured, type Placed, pictureOf } from './picture.ts';
+export { legendOf, moments, type Pictured, type Placed, pictureOf } from './picture.ts';
 export { type LocatedEvent, placeOfEvent, placeOfOperation } from './places.ts';
 export { HistoryReader, type ReadHistory } from './reading/history-reader.ts';
 export type { FileEvent } from './reading/jepsen.ts';

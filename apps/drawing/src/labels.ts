@@ -46,15 +46,7 @@ export function listed(items: readonly string[]): string {
 export function stateText(model: Model<unknown>, state: unknown): string {
   if (model.name === 'lock') return state === null ? 'free' : `held by ${String(state)}`;
   if (model.name === 'queue' && Array.isArray(state) && state.length === 0) return 'empty';
+  // The members of a set are already formatted.
+  if (model.name === 'set' && Array.isArray(state)) return shortened(`{${state.join()}}`);
   return valueText(state);
-}
-
-/** The state of the object after each operation. */
-export function statesOf(model: Model<unknown>, order: readonly Operation[]): string[] {
-  let state = model.init;
-  return order.map((operation) => {
-    const next = model.step(state, operation);
-    if (typeof next !== 'symbol') state = next;
-    return stateText(model, state);
-  });
 }

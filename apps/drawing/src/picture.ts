@@ -1,6 +1,7 @@
 /** Converts operations and a verdict into a timeline. */
 import type { Model, Operation, Verdict } from '@dsys/check';
-import { callText, statesOf, stateText } from './labels.ts';
+import { type Checked, deadEndOf } from './dead-end.ts';
+import { callText, stateText } from './labels.ts';
 import type { Bar, Copy, Point, TimeLine, Tone } from './time-line.ts';
 
 /** An operation with its place in the picture. */
@@ -15,33 +16,29 @@ export interface Placed {
 }
 
 /** The parts of a picture. Without a verdict only the bars are drawn. */
-export interface Pictured {
+export interface Pictured extends Checked {
   readonly placed: readonly Placed[];
   readonly lanes: readonly string[];
   readonly horizon: number;
   readonly verdict: Verdict | null;
-  readonly model: Model<unknown>;
 }
 
 /** The time line of a history with its verdict. */
-export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured): TimeLine {
-  const orders = ordersOf(verdict);
+export function pictureOf(pictured: Pictured): TimeLine {
+  const { placed, lanes, horizon, verdict, model } = pictured;
   const points = new Map<number, Point>();
   const copies: Copy[] = [];
-  const of = new Map(placed.map((each) => [each.operation.id, each]));
-  for (const [key, order] of orders) {
-    const shown = order.flatMap((operation) => of.get(operation.id) ?? []);
+  const placeOf = new Map(placed.map((each) => [each.operation.id, each]));
+  for (const [key, order] of ordersOf(pictured)) {
+    const shown = order.flatMap(({ id }) => placeOf.get(id) ?? []);
     const times = moments(shown, horizon);
-    const states = statesOf(
-      model,
-      shown.map(({ operation }) => operation),
-    );
     for (const [i, { operation }] of shown.entries()) points.set(operation.id, { at: times[i]!, nth: i + 1 });
 
+    const [initial, ...states] = statesOf(model, order, ({ id }) => placeOf.has(id));
     copies.push({
       name: key === '' ? 'state' : `key ${key.length > 7 ? `${key.slice(0, 6)}…` : key}`,
-      initial: stateText(model, model.init),
-      states: shown.map((_, i) => ({ at: times[i]!, nth: i + 1, text: states[i]! })),
+      initial: initial!,
+      states: states.map((text, i) => ({ at: times[i]!, nth: i + 1, text })),
       isStuck: verdict?.verdict === 'illegal',
     });
   }
@@ -54,13 +51,42 @@ export function pictureOf({ placed, lanes, horizon, verdict, model }: Pictured):
   };
 }
 
-function ordersOf(verdict: Verdict | null): readonly (readonly [string, readonly Operation[]])[] {
+/** Explains the grey bars of a counterexample, or returns null if the picture has none. */
+export function legendOf({ bars }: TimeLine): string | null {
+  const hasBoth = (['aside', 'refused'] as const).every((tone) => bars.some((bar) => bar.tone === tone));
+  return hasBoth ? 'The contradiction does not depend on the grey operations.' : null;
+}
+
+function ordersOf(pictured: Pictured): readonly (readonly [string, readonly Operation[]])[] {
+  const { verdict } = pictured;
   if (verdict?.verdict === 'ok') return [...verdict.order].sort(([a], [b]) => (a < b ? -1 : 1));
-  // A row without steps would seem to blame the initial state, although the witness may omit earlier writes.
-  if (verdict?.verdict === 'illegal' && verdict.witness.prefix.length > 0) {
-    return [[verdict.witness.key, verdict.witness.prefix]];
+  if (verdict?.verdict !== 'illegal') return [];
+
+  // A row without steps would seem to blame the initial state, although an overlapping write may have changed it.
+  const order = deadEndOf(verdict.witness, pictured)?.order ?? [];
+  return order.length === 0 ? [] : [[verdict.witness.key, order]];
+}
+
+/**
+ * Returns the initial state, and the state after each operation that is drawn. An ellipsis follows a state that lasts
+ * only until an operation which is not drawn.
+ */
+function statesOf(
+  model: Model<unknown>,
+  order: readonly Operation[],
+  isDrawn: (operation: Operation) => boolean,
+): string[] {
+  let state = model.init;
+  const drawn = [{ state, isChanged: false }];
+  for (const operation of order) {
+    state = model.step(state, operation);
+    if (isDrawn(operation)) {
+      drawn.push({ state, isChanged: false });
+    } else if (model.isRead?.(operation) !== true) {
+      drawn.at(-1)!.isChanged = true;
+    }
   }
-  return [];
+  return drawn.map((each) => stateText(model, each.state) + (each.isChanged ? ' …' : ''));
 }
 
 function barOf(

@@ -211,10 +211,12 @@ function copyShape(
       shape('line', { class: 'drop', x1: x(at), x2: x(at), y1: (pointY.get(at) ?? y) + 8, y2: y }),
     ),
     ...all.map(({ at, text }, i) => {
-      const room = ends[i]! - x(at) - 14;
+      // The initial state has no point to make room for.
+      const start = x(at) + (i === 0 ? 2 : 10);
+      const room = ends[i]! - start - 4;
       const isAgain = i > 0 && all[i - 1]!.text === text;
       if (isAgain || room < 9) return null;
-      return shape('text', { class: 'state', x: x(at) + (i === 0 ? 2 : 10), y: y - 7, 'text-anchor': 'start' }, [
+      return shape('text', { class: 'state', x: start, y: y - 7, 'text-anchor': 'start' }, [
         cut(text, room / CHARACTER_WIDTH),
       ]);
     }),

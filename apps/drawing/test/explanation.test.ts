@@ -1,7 +1,7 @@
-import { casRegister, type HistoryEvent, keyValue, linearizable, type Model, queue } from '@dsys/check';
+import { casRegister, type HistoryEvent, keyValue, linearizable, type Model, queue, set } from '@dsys/check';
 import { expect, test } from 'vitest';
-import { placeOfEvent, verdictSentence } from '../src/index.ts';
-import { event } from './history.ts';
+import { counterexampleOf, legendOf, pictureOf, placeOfEvent, verdictSentence } from '../src/index.ts';
+import { drawn, event, pictured } from './history.ts';
 
 const call = (f: string, input: unknown, output?: unknown, type: HistoryEvent['type'] = 'ok'): HistoryEvent[] => [
   event(1, 'invoke', f, input),
@@ -47,19 +47,55 @@ test.each<[string, HistoryEvent[][], string, Model<unknown>?]>([
     'No operation wrote 7, but “dequeue → 7” of process 1 (line 4) returned it.',
     queue as Model<unknown>,
   ],
-  [
-    'a cas from a value that the register never had',
-    [write(1), call('cas', [9, 2], true)],
-    'No order of the operations explains the result of “cas 9⇒2” of process 1 (line 3).',
-  ],
-  [
-    'a text that appends cannot make',
-    [call('append', 'a'), call('append', 'b'), read('c')],
-    'No order of the operations explains the result of “read → c” of process 1 (line 6).',
-    keyValue,
-  ],
 ])('%s is not blamed on the initial state', (_, operations, sentence, model) => {
   expect(explain(operations, model)).toBe(sentence);
+});
+
+const appends = ['a', 'b', 'c'].map((value) => call('append', value));
+const enqueues = [1, 2].map((value) => call('enqueue', value));
+const dequeue = (value: unknown): HistoryEvent[] => call('dequeue', null, value);
+
+test.each<[string, Model<unknown>, HistoryEvent[][], string[]]>([
+  ['a lost last append', keyValue, [...appends, read('ab')], ['null', 'a', 'ab', 'abc']],
+  ['a lost middle append', keyValue, [...appends, read('ac')], ['null', 'a', 'ab', 'abc']],
+  ['a repeated item', queue, [...enqueues, dequeue(1), dequeue(1)], ['empty', '[1]', '[1,2]', '[2]']],
+  ['a skipped item', queue, [...enqueues, dequeue(2)], ['empty', '[1]', '[1,2]']],
+  ['a stale read', casRegister, [...[1, 2, 3, 4].map((n) => write(n)), read(3)], ['null', '1', '2', '3', '4']],
+  ['a cas from another value', casRegister, [write(1), call('cas', [9, 2], true)], ['null', '1']],
+  ['a lost member', set, [call('add', 1), call('add', 'a'), call('contains', 1, false)], ['{}', '{1}', '{"a",1}']],
+])('%s is explained with the states of the whole history', (_, model, operations, states) => {
+  const [row] = drawn(operations.flat(), model).copies;
+  expect([row.initial, ...row.states.map(({ text }) => text)]).toEqual(states);
+  expect(explain(operations, model)).toContain(`, the state is ${states.at(-1)}. `);
+});
+
+test('a legend explains grey operations, if there are any', () => {
+  expect(legendOf(drawn([write(1), write(2), write(3), read(2)].flat(), casRegister))).toContain('grey');
+  expect(legendOf(drawn([write(1), read(null)].flat(), casRegister))).toBeNull();
+});
+
+test('a picture of part of a history marks the states that last only until an omitted operation', () => {
+  const writes = Array.from({ length: 20 }, (_, i) => write(i + 1));
+  const whole = pictured([...writes, read(5)].flat(), casRegister);
+  const ids = counterexampleOf(whole.verdict.witness, whole).map(({ id }) => id);
+  const [row] = pictureOf({
+    ...whole,
+    placed: whole.placed.filter(({ operation }) => ids.includes(operation.id)),
+  }).copies;
+  expect([row.initial, ...row.states.map(({ text }) => text)]).toEqual(['null …', '5', '6 …', '20']);
+  expect(verdictSentence(whole.verdict, whole)).toMatch(/^After 19 other operations and “write 20”, the state is 20\./);
+});
+
+test('no state is shown for a contradiction that follows another one', () => {
+  const history = [write(1), read(null), write(2), write(3), read(2)].flat();
+  const whole = pictured(history, casRegister);
+  const [, , second, third, stale] = whole.placed.map(({ operation }) => operation);
+  const witness = { key: '', operations: [second, third, stale], prefix: [second, third], refused: [stale] };
+  const verdict = { ...whole.verdict, witness };
+  expect(verdictSentence(verdict, whole)).toBe(
+    'No order of the operations explains the result of “read → 2” of process 1 together with “write 2” and “write 3”.',
+  );
+  expect(pictureOf({ ...whole, verdict }).copies).toEqual([]);
 });
 
 test('the initial state is blamed if nothing can have changed it', () => {

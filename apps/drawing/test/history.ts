@@ -1,5 +1,12 @@
 /** Small histories, placed as they are. */
-import { type HistoryEvent, linearizable, type Model, operationsOf, type Verdict } from '@dsys/check';
+import {
+  type HistoryEvent,
+  type LinearizableOptions,
+  linearizable,
+  type Model,
+  operationsOf,
+  type Verdict,
+} from '@dsys/check';
 import { type Pictured, pictureOf, type TimeLine } from '../src/index.ts';
 
 export const event = (process: number, type: HistoryEvent['type'], f: string, value?: unknown, key?: string) => ({
@@ -11,7 +18,11 @@ export const event = (process: number, type: HistoryEvent['type'], f: string, va
 });
 
 /** A picture with a lane for each process and an event a unit. */
-export function pictured(events: readonly HistoryEvent[], model: Model<unknown>): Pictured & { verdict: Verdict } {
+export function pictured(
+  events: readonly HistoryEvent[],
+  model: Model<unknown>,
+  options: LinearizableOptions = {},
+): Pictured & { verdict: Verdict } {
   const operations = operationsOf(events);
   const lanes = [...new Set(operations.map(({ process }) => `client ${process}`))];
   return {
@@ -24,7 +35,8 @@ export function pictured(events: readonly HistoryEvent[], model: Model<unknown>)
     })),
     lanes,
     horizon: events.length,
-    verdict: linearizable(events, model),
+    verdict: linearizable(events, model, options),
+    history: events,
     model,
   };
 }

@@ -52,11 +52,11 @@ describe('a counterexample', () => {
   test('marks its operations, and those that cannot be linearized next', () => {
     const { bars, copies } = drawn([event(3, 'invoke', 'read'), event(3, 'ok', 'read', null), ...stale], register);
     expect(bars.map(({ tone }) => tone)).toEqual(['aside', 'involved', 'involved', 'refused']);
-    expect(copies[0]).toMatchObject({ isStuck: true, states: [{ text: '1' }, { text: '1' }] });
+    expect(copies[0]).toMatchObject({ isStuck: true, states: [{ text: 'null' }, { text: '1' }, { text: '1' }] });
   });
 
-  test('of a value that nobody wrote has no row that stops at the initial state', () => {
-    const { bars, copies } = drawn([...stale.slice(0, 3), event(2, 'ok', 'read', 99)], register);
+  test('of a read that overlaps the only write has no row that stops at the initial state', () => {
+    const { bars, copies } = drawn([stale[0], stale[2], event(2, 'ok', 'read', 99), stale[1]], register);
     expect(bars.map(({ tone }) => tone)).toEqual(['aside', 'refused']);
     expect(copies).toEqual([]);
   });

@@ -7,6 +7,7 @@ import { layOut, placeAt, TIME_LINE_CSS, type TimeLine, timeLineShape } from '@d
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue';
 import Drawing from '../kit/Drawing.ts';
 import { type Drawn, MAX_TIME } from './operation.ts';
+import { revealRefused } from './reveal.ts';
 
 const props = defineProps<{ timeLine: TimeLine; drawn: readonly Drawn[]; selected: number | null }>();
 const emit = defineEmits<{
@@ -198,7 +199,7 @@ const sketched = computed(() => {
   return { left: `${left + start * unit}px`, width: `${(end - start) * unit}px`, top: `${8 + client * 54 + 24}px` };
 });
 
-defineExpose({ focusOn, settle });
+defineExpose({ focusOn, settle, reveal: () => revealRefused(box.value!) });
 </script>
 
 <template>

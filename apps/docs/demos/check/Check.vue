@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** *Check a history*: wires the pure parts to the kit's frame. */
+import { legendOf } from '@dsys/drawing';
 import { computed, nextTick, ref, shallowRef, watch } from 'vue';
 import DemoFrame from '../kit/DemoFrame.vue';
 import GoalList from '../kit/GoalList.vue';
@@ -39,7 +40,8 @@ const ownHistory = useOwnHistory(run);
 const { result: own, kind: ownKind, draft, isDraftUnchecked } = ownHistory;
 const caption = computed(() => {
   if (own.value === null) return undefined;
-  return own.value.type === 'judged' ? own.value.note : 'Your history could not be checked.';
+  if (own.value.type === 'running') return 'Checking your history …';
+  return own.value.type === 'judged' ? own.value.note : 'Your history was not checked.';
 });
 const code = computed(() =>
   own.value === null ? testOf(state.value) : `npx --no -- dsys check --model ${ownKind.value.id} history.ndjson`,
@@ -53,6 +55,15 @@ watch(state, () => (trial.value = null));
 watch(state, (now, before) => {
   if (now.example !== before.example || run.action.value?.type === 'bring') selected.value = null;
 });
+
+// On a phone, the operation that a verdict blames may be outside the picture. An edit must not scroll it.
+watch(
+  [state, boardBox],
+  ([, box], [, boxBefore]) => {
+    if (box !== boxBefore || /^(load|kind|bring)$/.test(run.action.value?.type ?? '')) box?.reveal();
+  },
+  { flush: 'post' },
+);
 
 /** Shows it if it can have happened; a bar stops where another one stands. */
 function tryOut(change: Drawn): void {
@@ -100,10 +111,22 @@ function remove(id: number): void {
   if (next) void nextTick(() => boardBox.value?.focusOn(next.id));
 }
 
+/** The focus goes to the result, so that Stop is the next control. */
 async function show(input: Input): Promise<void> {
   ownHistory.open(input);
   await nextTick();
-  result.value!.querySelector('.check-verdict')!.scrollIntoView({ block: 'center' });
+  focusResult();
+  result.value!.scrollIntoView({ block: 'center' });
+}
+
+/** Also keeps the focus in place when the button that has it is about to disappear. */
+function focusResult(): void {
+  result.value!.focus({ preventScroll: true });
+}
+
+function fromButton(action: () => void): void {
+  focusResult();
+  action();
 }
 
 function load(example: string): void {
@@ -150,14 +173,21 @@ function load(example: string): void {
       </div>
     </div>
 
-    <div ref="result">
-      <OwnHistory v-if="own" :history="own" />
+    <div ref="result" class="check-result" tabindex="-1">
+      <OwnHistory v-if="own" :history="own" @stop="fromButton(ownHistory.stop)" />
       <VerdictBanner v-else :verdicts="verdicts" :model="kind.model" :name-of="clientName" />
     </div>
 
-    <p v-if="own" class="check-below"
-      ><button type="button" class="kit-button" @click="ownHistory.close()">Back to the board</button></p
-    >
+    <p v-if="own" class="check-buttons">
+      <button
+        v-if="own.type === 'judged' && own.editable"
+        type="button"
+        class="kit-button"
+        @click="fromButton(ownHistory.edit)"
+        >Edit it on the board</button
+      >
+      <button type="button" class="kit-button" @click="fromButton(ownHistory.close)">Back to the board</button>
+    </p>
     <template v-else>
       <Board
         ref="boardBox"
@@ -172,6 +202,7 @@ function load(example: string): void {
         @edit="editor?.focus()"
       />
       <p class="kit-quiet check-how">
+        {{ legendOf(timeLine) }}
         Drag a bar to move it, its ends to stretch it, along a free lane to draw one (on a phone: tap). Keyboard:
         <kbd>Tab</kbd> to a bar, <kbd>←</kbd> <kbd>→</kbd> <kbd>↑</kbd> <kbd>↓</kbd> move it, with <kbd>Shift</kbd> its
         end, with <kbd>Ctrl</kbd> its beginning, <kbd>Enter</kbd> edits, <kbd>Delete</kbd> deletes. Bars that touch

@@ -14,5 +14,8 @@ const TITLES = { ok: 'Linearizable.', illegal: 'Not linearizable.', unknown: 'Un
     <span aria-hidden="true">{{ MARKS[verdicts.linear.verdict] }}</span>
     <strong>{{ TITLES[verdicts.linear.verdict] }}</strong>
     {{ verdictSentence(verdicts.linear, { history: verdicts.history, model, nameOf }) }}
+    <template v-if="verdicts.linear.verdict === 'unknown'">
+      For a longer search, run <code>dsys check</code> on its file, with a higher <code>--steps</code> if necessary.
+    </template>
   </p>
 </template>

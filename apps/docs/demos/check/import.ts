@@ -2,20 +2,30 @@
  * Reads the reader's own history as `dsys check` does, and judges all of it. The limits of the board and of the picture
  * decide only what is drawn.
  */
-import { HistoryError, linearizable, ModelError, type Operation, operationsOf, type Verdict } from '@dsys/check';
-import { type FileEvent, HistoryReader, pictureOf, placeOfEvent, type ReadHistory, type TimeLine } from '@dsys/drawing';
+import {
+  HistoryError,
+  LinearizabilitySearch,
+  type Model,
+  ModelError,
+  type Operation,
+  operationsOf,
+  type Verdict,
+} from '@dsys/check';
+import {
+  type Checked,
+  counterexampleOf,
+  type FileEvent,
+  HistoryReader,
+  pictureOf,
+  placeOfEvent,
+  type ReadHistory,
+  type TimeLine,
+} from '@dsys/drawing';
 import { parseEDNString } from 'edn-data';
 import { counted } from '../kit/format.ts';
 import { canCheck, KINDS, type Kind, knowsAll } from './models.ts';
 import { checkDrawn, MAX_CLIENTS, MAX_OPERATIONS, type Packed, readPacked, unpacked } from './operation.ts';
 import { checkWeakerModels, type Verdicts } from './results.ts';
-
-/** A history that the board can hold unchanged, so that the reader can edit it. */
-export interface EditableHistory {
-  readonly type: 'editable';
-  readonly kind: Kind;
-  readonly operations: readonly Packed[];
-}
 
 export interface JudgedHistory {
   readonly type: 'judged';
@@ -25,6 +35,8 @@ export interface JudgedHistory {
   readonly timeLine: TimeLine | null;
   /** Sentences on what was judged, and what is drawn. */
   readonly note: string;
+  /** The operations as bars, or null if the board cannot hold them unchanged. */
+  readonly editable: readonly Packed[] | null;
 }
 
 export interface RefusedHistory {
@@ -32,27 +44,32 @@ export interface RefusedHistory {
   readonly reason: string;
 }
 
-export type ImportedHistory = EditableHistory | JudgedHistory | RefusedHistory;
+export type ImportedHistory = JudgedHistory | RefusedHistory;
+
+/** Yields the number of search steps so far, so that the page can respond meanwhile. */
+type Checking<T> = Generator<number, T>;
 
 export const MAX_BYTES = 16 * 2 ** 20;
 export const TOO_LARGE: RefusedHistory = { type: 'refused', reason: 'It has more than 16 MiB. Run dsys check on it.' };
-const STEPS = { steps: 3_000_000, explainSteps: 100_000 };
+export const MAX_STEPS = 3_000_000;
+const EXPLAIN_STEPS = 100_000;
+const STEPS_PER_YIELD = 5_000;
 const MAX_PICTURED_PROCESSES = 30;
 
 /**
  * @param preferred - The model to use if it supports all operations.
  * @param options - With `isChosen`, no other model is tried.
  */
-export function importHistory(
+export function* importHistory(
   text: string,
   preferred: Kind,
   { isChosen = false }: { isChosen?: boolean } = {},
-): ImportedHistory {
+): Checking<ImportedHistory> {
   if (text.length > MAX_BYTES) return TOO_LARGE;
 
   try {
     const history = read(text);
-    return withLines(history.listed, () => judge(history, preferred, isChosen));
+    return yield* withLines(history.listed, judge(history, preferred, isChosen));
   } catch (error) {
     return { type: 'refused', reason: (error as Error).message };
   }
@@ -70,9 +87,9 @@ function read(text: string): ReadHistory {
 }
 
 /** Runs a check. In its errors, replaces the indexes of events and operations with places that the reader can find. */
-function withLines<T>(events: readonly FileEvent[], check: () => T): T {
+function* withLines<T>(events: readonly FileEvent[], check: Checking<T>): Checking<T> {
   try {
-    return check();
+    return yield* check;
   } catch (error) {
     if (error instanceof ModelError) {
       throw new RangeError(`${placeOfEvent(events, error.operation.start)}: ${(error.cause as Error).message}`);
@@ -113,18 +130,18 @@ function kindFor({ listed }: ReadHistory, operations: readonly Operation[], pref
   );
 }
 
-function judge(history: ReadHistory, preferred: Kind, isChosen: boolean): ImportedHistory {
+function* judge(history: ReadHistory, preferred: Kind, isChosen: boolean): Checking<JudgedHistory> {
   const operations = operationsOf(history.listed);
   if (operations.length === 0) throw new RangeError('It has no operation of a client that may have taken effect.');
 
   const kind = kindFor(history, operations, preferred, isChosen);
-  const linear = linearizableInBothOrders(history, kind);
+  const linear = yield* linearizableInBothOrders(history, kind);
   const isAsWritten = history.nemesisEvents === 0 && !history.isIndependent && history.byTime === undefined;
   const hasFailed = history.listed.some(({ type }) => type === 'fail');
   const editable = isAsWritten && !hasFailed && knowsAll(kind, operations) ? onBoard(operations) : null;
-  if (editable !== null) return { type: 'editable', kind, operations: editable };
 
-  const counterexample = linear.verdict === 'illegal' ? linear.witness.operations : undefined;
+  const checked = { history: history.listed, model: kind.model };
+  const counterexample = linear.verdict === 'illegal' ? counterexampleOf(linear.witness, checked) : undefined;
   const pictured = [operations, counterexample].find((each) => each !== undefined && fitsPicture(each));
   const notes = [
     `Your history has ${counted(operations.length, 'operation')}, and was checked with the model “${kind.title}”.`,
@@ -139,23 +156,34 @@ function judge(history: ReadHistory, preferred: Kind, isChosen: boolean): Import
     type: 'judged',
     kind,
     verdicts: { history: history.listed, linear, ...checkWeakerModels(history.listed, kind, linear) },
-    timeLine: pictured === undefined ? null : timeLineOf(pictured, linear, kind),
+    timeLine: pictured === undefined ? null : timeLineOf(pictured, linear, checked),
     note: notes.filter(Boolean).join(' '),
+    editable,
   };
 }
 
 /** If the times are out of order, a history passes only if it does so in the order of its times too. */
-function linearizableInBothOrders({ listed, byTime }: ReadHistory, { model }: Kind): Verdict {
-  const verdict = linearizable(listed, model, STEPS);
+function* linearizableInBothOrders({ listed, byTime }: ReadHistory, { model }: Kind): Checking<Verdict> {
+  const verdict = yield* decide(listed, model);
   if (byTime === undefined || verdict.verdict !== 'ok') return verdict;
 
-  const other = withLines(byTime, () => linearizable(byTime, model, STEPS));
+  const other = yield* withLines(byTime, decide(byTime, model));
   if (other.verdict === 'illegal') {
     throw new RangeError(
       'It is linearizable in the order of its lines, but not in the order of its times. Sort the events by time, or remove the times.',
     );
   }
   return other.verdict === 'ok' ? verdict : other;
+}
+
+function* decide(history: readonly FileEvent[], model: Model<unknown>): Checking<Verdict> {
+  const search = new LinearizabilitySearch(history, model, { explainSteps: EXPLAIN_STEPS });
+  while (search.steps < MAX_STEPS) {
+    const verdict = search.run(STEPS_PER_YIELD);
+    if (verdict !== null) return verdict;
+    yield search.steps;
+  }
+  return { verdict: 'unknown', steps: search.steps, undecided: search.undecided };
 }
 
 const processesOf = (operations: readonly Operation[]): Operation['process'][] =>
@@ -166,14 +194,14 @@ const processesOf = (operations: readonly Operation[]): Operation['process'][] =
 const fitsPicture = (operations: readonly Operation[]): boolean =>
   operations.length <= MAX_OPERATIONS && processesOf(operations).length <= MAX_PICTURED_PROCESSES;
 
-/** Maps the event indexes of these operations to small times in the same order. */
+/** Maps the event indexes of these operations to small times in the same order. They leave room for the initial state. */
 function timesOf(operations: readonly Operation[]): Map<number, number> {
   const indexes = operations
     .flatMap(({ start, end }) => [start, end])
     .filter(Number.isFinite)
     .sort((a, b) => a - b);
   const stretch = indexes.length <= 30 ? 2 : 1;
-  return new Map(indexes.map((index, i) => [index, 1 + i * stretch]));
+  return new Map(indexes.map((index, i) => [index, 2 + i * stretch]));
 }
 
 /** Returns the operations as bars, or null if the board would have to change a process, a key or a value. */
@@ -198,7 +226,7 @@ function onBoard(operations: readonly Operation[]): Packed[] | null {
 }
 
 /** Gives each process a lane. An operation without a response stays open, so its process continues in another. */
-function timeLineOf(operations: readonly Operation[], verdict: Verdict, { model }: Kind): TimeLine {
+function timeLineOf(operations: readonly Operation[], verdict: Verdict, checked: Checked): TimeLine {
   const times = timesOf(operations);
   const lanes: string[] = [];
   const placed = processesOf(operations).flatMap((process) =>
@@ -210,5 +238,5 @@ function timeLineOf(operations: readonly Operation[], verdict: Verdict, { model 
         return { operation, id: String(operation.id), lane: lanes.length - 1, from, to };
       }),
   );
-  return pictureOf({ placed, lanes, horizon: Math.max(...times.values()) + 4, verdict, model });
+  return pictureOf({ ...checked, placed, lanes, horizon: Math.max(...times.values()) + 4, verdict });
 }

@@ -134,7 +134,7 @@ const MIN_TIME = 26;
 
 /** The picture of a board. There is always a free lane to draw in. */
 export function timeLineOf(board: Board, maxClients: number): TimeLine {
-  const { linear, operations } = checkBoard(board);
+  const { history, linear, operations } = checkBoard(board);
   const last = Math.max(0, ...board.drawn.map(({ start, end, answer }) => (answer === 'info' ? start + 4 : end)));
   const clients = Math.min(maxClients, Math.max(2, ...board.drawn.map(({ client }) => client + 1)) + 1);
   const lanes = Array.from({ length: clients }, (_, i) => `client ${i + 1}`);
@@ -149,6 +149,7 @@ export function timeLineOf(board: Board, maxClients: number): TimeLine {
     lanes,
     horizon: Math.max(MIN_TIME, last + RIGHT_MARGIN),
     verdict: linear,
+    history,
     model: kindOf(board.kind).model,
   });
   const failed = board.drawn

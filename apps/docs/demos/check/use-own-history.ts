@@ -4,19 +4,34 @@
  */
 import { type ComputedRef, computed, onMounted, type Ref, ref, shallowRef, watch } from 'vue';
 import { MAX_SHOWN_LENGTH } from '../kit/paste.ts';
+import { useSlices } from '../kit/use-slices.ts';
 import type { CheckRun } from './demo.ts';
-import { importHistory, type JudgedHistory, type RefusedHistory } from './import.ts';
+import { type ImportedHistory, importHistory, type RefusedHistory } from './import.ts';
 import { type Kind, kindOf } from './models.ts';
 
 /** The text of a history, or the reason why a file has none. */
 export type Input = string | RefusedHistory;
 
+/** A search that is still running. */
+export interface RunningCheck {
+  readonly type: 'running';
+  readonly steps: number;
+}
+
+export type OwnResult = ImportedHistory | RunningCheck;
+
 interface Opened {
   readonly input: Input;
-  readonly kind: Kind;
-  /** Null if the board holds the history. */
-  readonly result: JudgedHistory | RefusedHistory | null;
+  readonly preferred: Kind;
+  /** Whether the reader chose the model, so that no other is tried. */
+  readonly isChosen: boolean;
+  readonly isStopped: boolean;
 }
+
+const STOPPED: RefusedHistory = {
+  type: 'refused',
+  reason: 'You stopped the search. Check a shorter history, or run dsys check on this one.',
+};
 
 export interface OwnHistory {
   /** The content of the text area. */
@@ -24,32 +39,45 @@ export interface OwnHistory {
   /** Whether the text area has a text that the verdict is not about. */
   readonly isDraftUnchecked: ComputedRef<boolean>;
   /** The result that is shown instead of the board. */
-  readonly result: ComputedRef<JudgedHistory | RefusedHistory | null>;
+  readonly result: ComputedRef<OwnResult | null>;
   /** The model of the verdict that is shown. */
   readonly kind: ComputedRef<Kind>;
   /** Checks a history with the current model, or with another if that lacks one of its operations. */
   open(input: Input): void;
   /** Checks the open history with this model, or else changes the model of the board. */
   choose(kind: Kind): void;
+  stop(): void;
+  /** Puts the history on the board, if its result says that it fits. */
+  edit(): void;
   close(): void;
 }
 
 export function useOwnHistory(run: CheckRun): OwnHistory {
   const draft = ref('');
   const opened = shallowRef<Opened | null>(null);
-  const kind = computed(() => opened.value?.kind ?? kindOf(run.state.value.kind));
+  /** The text that `edit` has put on the board, until the board changes. */
+  const edited = ref<Input | null>(null);
+
+  const latest = useSlices(
+    () => opened.value,
+    function* () {
+      const subject = opened.value;
+      if (subject === null) return;
+      for (const result of resultsOf(subject)) yield { subject, result };
+    },
+  );
+  const result = computed((): OwnResult | null => {
+    if (opened.value === null) return null;
+    // A result for an earlier history or model is never shown.
+    return latest.value?.subject === opened.value ? latest.value.result : { type: 'running', steps: 0 };
+  });
+  const kind = computed(() =>
+    result.value?.type === 'judged' ? result.value.kind : (opened.value?.preferred ?? kindOf(run.state.value.kind)),
+  );
 
   function check(input: Input, preferred: Kind, isChosen: boolean): void {
     run.errorMessage.value = '';
-    const imported = typeof input === 'string' ? importHistory(input, preferred, { isChosen }) : input;
-    if (imported.type !== 'editable') {
-      opened.value = { input, kind: imported.type === 'judged' ? imported.kind : preferred, result: imported };
-      return;
-    }
-
-    run.act({ type: 'bring', kind: imported.kind.id, operations: imported.operations });
-    const reason = run.errorMessage.value;
-    opened.value = { input, kind: imported.kind, result: reason === '' ? null : { type: 'refused', reason } };
+    opened.value = { input, preferred, isChosen, isStopped: false };
   }
 
   function choose(chosen: Kind): void {
@@ -57,41 +85,68 @@ export function useOwnHistory(run: CheckRun): OwnHistory {
     else check(opened.value.input, chosen, true);
   }
 
-  function restore({ input, kind, isOnBoard }: Saved): void {
-    if (typeof input === 'string' && input.length <= MAX_SHOWN_LENGTH) draft.value = input;
-    // The link has already put it on the board.
-    if (isOnBoard) opened.value = { input, kind: kindOf(kind), result: null };
-    else check(input, kindOf(kind), true);
+  function edit(): void {
+    if (result.value?.type !== 'judged' || result.value.editable === null) return;
+    const { input } = opened.value!;
+    run.act({ type: 'bring', kind: result.value.kind.id, operations: result.value.editable });
+    if (opened.value === null) edited.value = input;
   }
 
-  const close = (): void => void (opened.value = null);
+  function close(): void {
+    opened.value = null;
+    edited.value = null;
+  }
   watch(run.history, close, { flush: 'sync' });
 
   // `useRun` has read the link by now, because it registered its hook first.
   onMounted(() => {
     const saved = load();
-    if (saved?.digest === run.digest.value) restore(saved);
+    if (saved?.digest === run.digest.value) {
+      const { input, kind, isChosen, isStopped } = saved;
+      if (typeof input === 'string' && input.length <= MAX_SHOWN_LENGTH) draft.value = input;
+      opened.value = { input, preferred: kindOf(kind), isChosen, isStopped };
+    }
+
     watch(opened, (now) => {
-      save(now && { input: now.input, kind: now.kind.id, isOnBoard: now.result === null, digest: run.digest.value });
+      if (now === null) return save(null);
+      const { preferred, ...rest } = now;
+      save({ ...rest, kind: preferred.id, digest: run.digest.value });
     });
   });
 
   return {
     draft,
-    isDraftUnchecked: computed(() => draft.value.trim() !== '' && draft.value !== opened.value?.input),
-    result: computed(() => opened.value?.result ?? null),
+    isDraftUnchecked: computed(
+      () => draft.value.trim() !== '' && draft.value !== (opened.value?.input ?? edited.value),
+    ),
+    result,
     kind,
     open: (input) => check(input, kind.value, false),
     choose,
+    stop() {
+      opened.value = { ...opened.value!, isStopped: true };
+    },
+    edit,
     close,
   };
 }
 
+/** Yields the progress of the check, and then its result. */
+function* resultsOf({ input, preferred, isChosen, isStopped }: Opened): Generator<OwnResult, void> {
+  if (isStopped) return yield STOPPED;
+  if (typeof input !== 'string') return yield input;
+
+  const checking = importHistory(input, preferred, { isChosen });
+  for (;;) {
+    const next = checking.next();
+    if (next.done) return yield next.value;
+    yield { type: 'running', steps: next.value };
+  }
+}
+
 /** What a tab keeps for a reload. A history may be far too long for the link. */
-interface Saved {
-  readonly input: Input;
+interface Saved extends Omit<Opened, 'preferred'> {
   readonly kind: string;
-  readonly isOnBoard: boolean;
   /** The digest of the board. A link to another board shows that board. */
   readonly digest: string;
 }

@@ -45,7 +45,9 @@ export class HistoryReader {
   }
 
   /** Adds a line that is not blank. Lines are numbered from 1. */
-  add(text: string, line: number): void {
+  add(given: string, line: number): void {
+    // Files that were joined have a byte order mark on later lines too.
+    const text = given.replace(/^\uFEFF/, '');
     this.isDocument ??= DOCUMENT_START.test(text);
     if (this.isDocument) {
       this.splitter.add(text, line);

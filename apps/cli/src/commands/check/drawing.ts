@@ -1,6 +1,17 @@
 /** Draws a verdict. */
 import { type HistoryEvent, type Model, type Operation, operationsOf, type Verdict } from '@dsys/check';
-import { layOut, type Placed, pictureOf, type Section, timeLineShape, verdictSentence } from '@dsys/drawing';
+import {
+  type Checked,
+  counterexampleOf,
+  layOut,
+  legendOf,
+  type Placed,
+  pictureOf,
+  type Section,
+  type TimeLine,
+  timeLineShape,
+  verdictSentence,
+} from '@dsys/drawing';
 import { count, plural } from '../../shared/table.ts';
 import { witnessText } from './witness.ts';
 
@@ -15,31 +26,33 @@ export function sectionOf(
   verdict: Verdict,
   model: Model<unknown>,
 ): Section {
+  const checked = { history, model };
   const all = operationsOf(history);
-  const shown = operationsToDraw(all, verdict);
-  const sentence = verdictSentence(verdict, { history, model });
+  const shown = operationsToDraw(all, verdict, checked);
+  const sentence = verdictSentence(verdict, checked);
   const title = { ok: 'linearizable', illegal: 'not linearizable', unknown: 'undecided' }[verdict.verdict];
-  const picture = shown.length === 0 ? null : draw(shown, verdict, model);
+  const timeLine = shown.length === 0 ? null : timeLineOf(shown, verdict, checked);
+  const legend = timeLine && legendOf(timeLine);
 
   return {
     title: `${name}: ${title}`,
     tone: ({ ok: 'holds', illegal: 'broken', unknown: 'plain' } as const)[verdict.verdict],
-    sentences: [sentence, extent(all, shown, verdict)],
-    picture,
+    sentences: [sentence, extent(all, shown, verdict), ...(legend === null ? [] : [legend])],
+    picture: timeLine && timeLineShape(timeLine, layOut(timeLine, WIDTH, 24)),
     alt: `Operations of ${name} on a time line`,
     hint: 'Point at an operation, or use Tab and the arrow keys, to read what it was.',
-    text: verdict.verdict === 'illegal' ? witnessText(verdict.witness, { history, model }) : null,
+    text: verdict.verdict === 'illegal' ? witnessText(verdict.witness, checked) : null,
   };
 }
 
 /** Chooses the operations to draw: all of them, or only the contradiction when there are too many. */
-function operationsToDraw(all: readonly Operation[], verdict: Verdict): readonly Operation[] {
+function operationsToDraw(all: readonly Operation[], verdict: Verdict, checked: Checked): readonly Operation[] {
   if (all.length <= MAX_DRAWN) return all;
   if (verdict.verdict !== 'illegal') return [];
-  const { key, operations } = verdict.witness;
-  const own = all.filter((each) => each.key === key);
+  const own = all.filter(({ key }) => key === verdict.witness.key);
   if (own.length <= MAX_DRAWN) return own;
-  return operations.length <= MAX_DRAWN ? operations : [];
+  const counterexample = counterexampleOf(verdict.witness, checked);
+  return counterexample.length <= MAX_DRAWN ? counterexample : [];
 }
 
 function extent(all: readonly Operation[], shown: readonly Operation[], verdict: Verdict): string {
@@ -51,10 +64,10 @@ function extent(all: readonly Operation[], shown: readonly Operation[], verdict:
 }
 
 /**
- * Draws the operations. Timestamps are replaced by their ranks. A process that continues after an operation with no
+ * Places the operations. Timestamps are replaced by their ranks. A process that continues after an operation with no
  * response gets another lane.
  */
-function draw(operations: readonly Operation[], verdict: Verdict, model: Model<unknown>) {
+function timeLineOf(operations: readonly Operation[], verdict: Verdict, checked: Checked): TimeLine {
   const times = [...new Set(operations.flatMap(({ start, end }) => [start, end]))]
     .filter(Number.isFinite)
     .sort((a, b) => a - b);
@@ -72,8 +85,7 @@ function draw(operations: readonly Operation[], verdict: Verdict, model: Model<u
     return { operation, id: String(id), lane, from: at.get(start)!, to: at.get(end) ?? null };
   });
 
-  const timeLine = pictureOf({ placed, lanes, horizon: times.length + 3, verdict, model });
-  return timeLineShape(timeLine, layOut(timeLine, WIDTH, 24));
+  return pictureOf({ ...checked, placed, lanes, horizon: times.length + 3, verdict });
 }
 
 function laneName(process: string | number): string {
