@@ -5,6 +5,7 @@ import { STAGES } from '../course/lab/model.ts';
 import { fragmentOf } from '../runner/link.ts';
 import { axe } from './axe.ts';
 import { openPage, openSite, overflow, type Site, textOf, visit } from './browser.ts';
+import { PROBED } from './lab/broken-rules.ts';
 import { RELEASED_STORAGE, RELEASED_VERSIONS } from './lab/released-drafts.ts';
 import { edited, mistake, reference, STARTER } from './lab/solutions.ts';
 
@@ -54,6 +55,21 @@ describeWith([CHROMIUM], 'the Raft lab in a browser', () => {
     await page.getByRole('heading', { name: 'Raft lab: Interface' }).waitFor();
     await visit(page, `${site.url}course/`);
     await expect.poll(() => page.getByText('✓ Passed').count()).toBe(STAGES.length);
+    await close();
+  });
+
+  test('a node that breaks a rule without violating a property gets advice that names the rule', async () => {
+    const { page, check, close } = await open('course/lab/election.html');
+    for (const title of [
+      'Grants a vote for a lower term',
+      'A heartbeat of a lower term resets the timer',
+      'A candidate ignores the winner',
+    ]) {
+      const { code, rule } = PROBED.find((each) => each.title === title)!;
+      expect(await check(code)).toContain(`Stage 1, rule ${rule}: `);
+    }
+    expect(await axe(page, 'main')).toEqual([]);
+    expect(await overflow(page)).toBeLessThanOrEqual(0);
     await close();
   });
 

@@ -8,33 +8,38 @@ import { checkStage } from '../course/lab/checker/check.ts';
 import { diagramOf, pictureAt } from '../course/lab/components/playback.ts';
 import { STAGES, TIMED_OUT } from '../course/lab/model.ts';
 import { MAX_MESSAGE_LENGTH } from '../runner/messages.ts';
+import { FAILING } from './lab/broken-rules.ts';
 import { ADVISED, CORRECT, edited, MISTAKES, mistake, reference, STARTER, withTicks } from './lab/solutions.ts';
 
 test.each(CORRECT)('$title passes all stages without advice', ({ code }) => {
   for (const stage of STAGES) expect(checkStage({ code, stage })).toMatchObject({ type: 'passed', advice: null });
 });
 
-test.each(ADVISED)('$title passes all stages, with advice in stage 2', ({ code }) => {
+test.each(ADVISED)('$title passes all stages, with advice that names a rule', ({ code }) => {
   const verdicts = STAGES.map((stage) => checkStage({ code, stage }));
   expect(verdicts.map(({ type }) => type)).toEqual(['passed', 'passed', 'passed', 'passed']);
-  expect(verdicts[1].advice).toContain('election timer');
+  expect(verdicts[3].advice).toMatch(/^Stage \d, rule \d+: /);
 });
 
 test.each([1, 2, 3])('our solution to stage %i passes it, and fails the next stage', (stage) => {
   const code = reference(stage);
-  expect(checkStage({ code, stage }).type).toBe('passed');
+  expect(checkStage({ code, stage })).toMatchObject({ type: 'passed', advice: null });
   expect(checkStage({ code, stage: stage + 1 }).type).toBe('counterexample');
 });
 
 describe('mistakes', () => {
   const verdicts = new Map();
-  const verdictOf = (request) => verdicts.get(request) ?? verdicts.set(request, checkStage(request)).get(request);
+  const verdictOf = (request) => verdicts.getOrInsertComputed(request.stage + request.code, () => checkStage(request));
 
   test.each(MISTAKES)('$title violates $property, in a run that the player can show', (request) => {
     const { property, steps } = verdictOf(request);
     expect(property).toBe(request.property);
     for (const index of steps.keys()) expect(pictureAt(steps, index).stage.world.violation()).toBeNull();
     expect(diagramOf(steps).rows).toHaveLength(steps.length - 1);
+  });
+
+  test.each(FAILING)('stage $stage fails a node that breaks its rule $rule: $title', (request) => {
+    expect(verdictOf(request).type).toBe('counterexample');
   });
 
   test('a leader that never backs up has its repeated heartbeats folded, and its nextIndex shown', () => {
@@ -55,7 +60,7 @@ describe('mistakes', () => {
 });
 
 test('a node that counts ticks passes, and its counterexample of Figure 8 omits the idle ticks', () => {
-  expect(checkStage({ code: withTicks(reference(4)), stage: 4 }).type).toBe('passed');
+  expect(checkStage({ code: withTicks(reference(4)), stage: 4 })).toMatchObject({ type: 'passed', advice: null });
   const { property, steps } = checkStage({ code: withTicks(mistake('Figure 8').code), stage: 2 });
   expect(property).toBe('State Machine Safety');
   expect(steps.length).toBeLessThanOrEqual(80);

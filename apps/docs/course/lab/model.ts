@@ -85,7 +85,7 @@ export interface Pass {
   readonly type: 'passed';
   readonly runs: number;
   readonly events: number;
-  /** A weakness that shows only under skewed randomness. */
+  /** One line for each rule that the node breaks without violating a property. */
   readonly advice: string | null;
 }
 

@@ -11,7 +11,7 @@ export interface Mistake extends Solution {
   readonly property: string;
 }
 
-type Edit = readonly [before: string | RegExp, after: string];
+export type Edit = readonly [before: string | RegExp, after: string];
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -84,8 +84,6 @@ export const CORRECT: readonly Solution[] = [
   variant('Timeouts of 700 to 1,000 ms', [TIMEOUT, '700 + Math.random() * 300'], [HEARTBEAT, "'heartbeat', 200"]),
   variant('Timeouts of 100 to 150 ms', [TIMEOUT, '100 + Math.random() * 50'], [HEARTBEAT, "'heartbeat', 25"]),
   variant('Backs up only at the next heartbeat', ['-= 1;\n    replicate(from);', '-= 1;']),
-  variant('Saves a new term only with a vote or entries', ['votedFor = null;\n    persist();', 'votedFor = null;']),
-  variant('Asks for votes before saving', CANDIDACY_UNSAVED, ['send(peer, request);', '$& persist();']),
   variant('Applies a median from a timer', median('(a, b) => a - b'), ...applier(10)),
   variant('Rule 8 word for word', INDEX_IN_EVERY_REFUSAL, [
     'nextIndex[from] -= 1',
@@ -95,8 +93,10 @@ export const CORRECT: readonly Solution[] = [
 
 const RESET_ON_HIGHER_TERM: Edit = ['    votedFor = null;\n', '$&    resetElectionTimer();\n'];
 
-/** Each passes all stages, but restarts its election timer more often than the paper does. */
+/** Each passes all stages, but departs from a rule in a way that real implementations do too. */
 export const ADVISED: readonly Solution[] = [
+  variant('Saves a new term only with a vote or entries', ['votedFor = null;\n    persist();', 'votedFor = null;']),
+  variant('Asks for votes before saving', CANDIDACY_UNSAVED, ['send(peer, request);', '$& persist();']),
   variant('Any RequestVote resets the timer', [VOTE, 'resetElectionTimer(); $&']),
   variant('Any higher term resets the timer', RESET_ON_HIGHER_TERM),
   variant(

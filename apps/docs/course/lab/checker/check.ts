@@ -8,12 +8,13 @@
  * `docs/decisions/0160-raft-lab.md` has the reasons and the rejected alternatives.
  */
 import type { CheckRequest, Progress, Verdict } from '../model.ts';
+import { adviceFor } from './advice/advice.ts';
 import { compile } from './compile.ts';
 import { Meter } from './meter.ts';
 import { PROPERTIES } from './properties.ts';
 import { record } from './recording.ts';
 import { SCOPE_NAMES } from './scope.ts';
-import { adviceFor, BUDGET, search } from './search.ts';
+import { BUDGET, search } from './search.ts';
 import { shortestOf } from './shrink.ts';
 import type { Subject } from './system.ts';
 
@@ -39,7 +40,7 @@ export function checkStage({ code, stage }: CheckRequest, { seedSet = 0, onProgr
   const subject: Subject = { program, spend: (cost) => meter.spend(cost) };
 
   const { failures, runs, events } = search(subject, stage, seedSet, meter);
-  if (failures.length === 0) return { type: 'passed', runs, events, advice: adviceFor(subject, stage, seedSet) };
+  if (failures.length === 0) return { type: 'passed', runs, events, advice: adviceFor(subject, stage) };
 
   meter.phase = 'shrinking';
   const run = shortestOf(subject, failures, meter);

@@ -12,7 +12,7 @@ import { type Command, nameOf } from './protocol.ts';
  * node practically never fails through split votes.
  */
 export const TIMEOUT_SECONDS = 60;
-/** The time limit for shrinking and for advice, where bad luck does no harm. */
+/** The time limit for shrinking, where bad luck does no harm. */
 export const SHORT_TIMEOUT_SECONDS = 6;
 
 const SECOND_US = 1_000_000;

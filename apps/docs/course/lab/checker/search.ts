@@ -2,8 +2,8 @@
 import type { Stage } from '../model.ts';
 import { Cluster } from './cluster.ts';
 import type { Meter } from './meter.ts';
-import { type Plan, planOf, skewedPlanOf } from './plan.ts';
-import { Recovery, SHORT_TIMEOUT_SECONDS, TIMEOUT_SECONDS } from './recovery.ts';
+import { type Plan, planOf } from './plan.ts';
+import { Recovery, TIMEOUT_SECONDS } from './recovery.ts';
 import { Scheduler } from './scheduler.ts';
 import { type FailingRun, failingRunOf } from './shrink.ts';
 import { type Subject, systemOf } from './system.ts';
@@ -14,7 +14,6 @@ export const BUDGET = 80_000;
 const SECOND_LOOK = 15_000;
 /** The cost of creating a cluster, which also bounds the number of runs. */
 const COST_PER_RUN = 5;
-const SKEWED_RUNS = 40;
 
 export interface Findings {
   readonly failures: readonly FailingRun[];
@@ -26,7 +25,7 @@ export function search(subject: Subject, stage: Stage, seedSet: number, meter: M
   const failures: FailingRun[] = [];
   let [runs, events, end] = [0, 0, BUDGET];
   while (meter.spent < end && failures.length < maxFailures) {
-    const cluster = simulate(subject, planOf(stage, runs++, seedSet), TIMEOUT_SECONDS);
+    const cluster = simulate(subject, planOf(stage, runs++, seedSet));
     meter.spend(COST_PER_RUN);
     events += cluster.actions.length;
     if (cluster.violation === null) continue;
@@ -36,28 +35,9 @@ export function search(subject: Subject, stage: Stage, seedSet: number, meter: M
   return { failures, runs, events };
 }
 
-/**
- * Returns advice if elections stall under skewed randomness. That is not a failure, because correct implementations can
- * stall too: `reset` in etcd's `raft.go` restarts the election timer at every change of term.
- */
-export function adviceFor(subject: Subject, stage: Stage, seedSet: number): string | null {
-  // Without logs, the hasty node simply wins.
-  if (stage === 1) return null;
-
-  for (let run = 0; run < SKEWED_RUNS; run++) {
-    const { violation } = simulate(subject, skewedPlanOf(stage, run, seedSet), SHORT_TIMEOUT_SECONDS);
-    if (violation?.property !== 'A Leader Emerges') continue;
-    return (
-      'If a node with an outdated log always draws the shortest timeouts, it keeps the others from electing a leader. ' +
-      'With real randomness, that only delays an election. To avoid it, look at which messages restart your election timer.'
-    );
-  }
-  return null;
-}
-
-function simulate(subject: Subject, plan: Plan, timeoutSeconds: number): Cluster {
+function simulate(subject: Subject, plan: Plan): Cluster {
   return new Cluster(systemOf(subject, plan), plan).run((cluster) => {
     new Scheduler(cluster).run();
-    if (plan.recovery !== null) new Recovery(cluster).run(timeoutSeconds);
+    if (plan.recovery !== null) new Recovery(cluster).run(TIMEOUT_SECONDS);
   });
 }

@@ -69,10 +69,9 @@ export function systemOf({ program, spend, print }: Subject, plan: Plan): LabSys
 }
 
 /** Returns `Math.random` for one start of a node. */
-function randomOf({ seed, hastyNode }: Plan, id: string, boot: number): () => number {
+function randomOf({ seed }: Plan, id: string, boot: number): () => number {
   const choices = new Choices(seed, `${id} ${boot}`);
-  if (hastyNode === null) return () => choices.fraction();
-  return id === hastyNode ? () => 0.3 * choices.fraction() : () => 0.5 + 0.5 * choices.fraction();
+  return () => choices.fraction();
 }
 
 /** The node must be up. */

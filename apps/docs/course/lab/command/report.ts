@@ -29,7 +29,7 @@ function linesOf(title: string, verdict: Verdict, code: string): string[] {
   if (verdict.type === 'passed') {
     return [
       `${title}: passed. ${coverageOf(verdict)}`,
-      ...(verdict.advice === null ? [] : [`  Advice: ${verdict.advice}`]),
+      ...(verdict.advice?.split('\n') ?? []).map((line) => `  Advice: ${line}`),
     ];
   }
 
