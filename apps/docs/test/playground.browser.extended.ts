@@ -65,6 +65,36 @@ describeWith([CHROMIUM], 'the playground in a browser', () => {
     await close();
   });
 
+  test.each(Object.keys(PROTOCOLS))('on %s, a restarted member catches up, and the leader stays', async (protocol) => {
+    const { page, press, see, close } = await open();
+    await page.getByRole('radio', { name: protocol }).press('Space');
+    await press('Start cluster');
+    await see('.kit-sentence', 'is ready');
+    const leader = /(n\d) is the/.exec(await textOf(page, '.kit-sentence'))![1]!;
+    const { members } = PROTOCOLS[protocol];
+    const [first, second] = members.filter((id) => id !== leader);
+    const counts = (count: number) => page.locator('.play-state', { hasText: `count: ${count}` });
+
+    await press(`Crash ${first}`);
+    await press('Call add');
+    await see('.play-result', '→ 1');
+    await press(`Restart ${first}`);
+    await counts(1)
+      .nth(members.length - 1)
+      .waitFor();
+    await see('.kit-sentence', `, ${leader}, and call again`);
+
+    for (const id of [first, second]) await press(`Crash ${id}`);
+    await see('.kit-sentence', 'No quorum');
+    await press('Call add');
+    await press(`Restart ${second}`);
+    await see('.play-result', '→ 2');
+    await counts(2)
+      .nth(members.length - 2)
+      .waitFor();
+    await close();
+  });
+
   test('a link has the code and the protocol, and runs only after a click', async () => {
     const author = await open();
     await author.write(GUESTS);

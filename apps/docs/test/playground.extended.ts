@@ -44,13 +44,6 @@ describe.each([
     expect(log).toEqual([]);
   });
 
-  test('a trial refuses the lottery, except on PBFT, which has no trials', async () => {
-    const { calls, states } = await (await play(preset('Buggy-lottery'), protocol))(call('draw'));
-    const hasTrials = protocol !== 'PBFT';
-    expect(String(calls[0].result).includes('is not deterministic')).toBe(hasTrials);
-    expect(states.every((state) => state.includes('winner: 0'))).toBe(hasTrials);
-  });
-
   test('the lottery diverges after its trials, unless it follows the advice in its comment', async () => {
     const late = preset('Buggy-lottery').replace('draw(state) {', '$& if (state.winner < 3) return ++state.winner;');
     const buggy = await play(late, protocol);

@@ -1,5 +1,5 @@
 /** One cluster of the playground, and its client. Time is virtual, and passes only in `start` and `step`. */
-import { ManualClock } from '@dsys/core/driver';
+import { type Clock, ManualClock } from '@dsys/core/driver';
 import { describeError } from '../../../runner/worker/evaluate.ts';
 import { type Action, type Call, LATENCY_MS, type ProtocolName, type View } from '../model.ts';
 import { type Client, startCluster } from './clusters.ts';
@@ -15,6 +15,8 @@ const MAX_STEP_MS = 250;
 const AFTER_CALL_MS = 100;
 /** Time for which the cluster runs after a fault or its end. It allows for an election, and for catching up. */
 const AFTER_FAULT_MS = 1_500;
+/** Maximum time for which it runs on while a member catches up. An idle PBFT replica takes seconds to notice that it lags. */
+const MAX_CATCH_UP_MS = 15_000;
 const MAX_LISTED = 50;
 /** A command that does nothing. It opens the client's session, so that the first call costs the same as later ones. */
 const WARM_UP = '$warmUp';
@@ -40,7 +42,7 @@ export class Session {
 
     const starting = startCluster(protocol, {
       ...service,
-      clock,
+      clock: withoutControls(clock),
       intercept: network.intercept,
       timeoutMs: CALL_TIMEOUT_MS,
       log: (level, message, fields) => {
@@ -157,13 +159,16 @@ export class Session {
 
   private view(): View {
     const { clock, network, calls } = this;
-    const isIdle = clock.now() >= this.runUntilMs && calls.every(({ outcome }) => outcome !== 'pending');
+    const members = this.members.view();
+    const isCatchingUp = network.cutLinks.size === 0 && members.some(({ agreement }) => agreement === 'behind');
+    const idleAtMs = this.runUntilMs + (isCatchingUp ? MAX_CATCH_UP_MS : 0);
+    const isIdle = clock.now() >= idleAtMs && calls.every(({ outcome }) => outcome !== 'pending');
     return {
       type: 'view',
       timeMs: clock.now() - this.startedMs,
       isIdle,
       operations: this.definition.operations,
-      members: this.members.view(),
+      members,
       cutLinks: [...network.cutLinks],
       messages: isIdle ? [] : network.inFlight.slice(0, MAX_LISTED),
       calls: calls.slice(-MAX_LISTED),
@@ -173,6 +178,17 @@ export class Session {
     };
   }
 }
+
+/**
+ * A test cluster advances a `ManualClock` by itself while a member starts. The network delivers only in `hop`, so the
+ * members would miss each other's heartbeats for as long as the page waits between two steps.
+ */
+const withoutControls = (clock: ManualClock): Clock => ({
+  now: () => clock.now(),
+  wallNow: () => clock.wallNow(),
+  wakeAfter: (delayMs, wake) => clock.wakeAfter(delayMs, wake),
+  nextTurn: (turn) => clock.nextTurn(turn),
+});
 
 /** Resolves after all pending promises, however long their chains are. Unlike a timer, it has no minimum delay. */
 function nextTask(): Promise<void> {
