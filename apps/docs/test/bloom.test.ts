@@ -5,6 +5,7 @@ import { codeFor } from '../demos/bloom/code.ts';
 import { bloomDemo as demo } from '../demos/bloom/demo.ts';
 import { answerOf, bitsOf, bitsOfWord, filterOf, settersOf } from '../demos/bloom/filter.ts';
 import { maxItems } from '../demos/bloom/max-items.ts';
+import { compareFilter } from '../demos/bloom/own-keys.ts';
 import {
   type Action,
   DEFAULTS,
@@ -161,3 +162,17 @@ test.each(RATES)(
     }
   },
 );
+
+test.each([
+  ['classic', 1],
+  ['classic', 30],
+  ['classic', 3_000],
+  ['split-block', 3_000],
+])('the false positives of a %s filter for %i own keys are within the stated range', (layout, length) => {
+  const keys = Array.from({ length }, (_, i) => `key-${i}`);
+  const { estimate, statedError } = [...compareFilter({ keys }, { falsePositiveRate: 0.01, layout })].at(-1).rows[1];
+  const [found, low, high] = `${estimate} ${statedError}`.replaceAll(',', '').match(/\d+/g).map(Number);
+  expect(found).toBeGreaterThanOrEqual(low);
+  expect(found).toBeLessThanOrEqual(high);
+  if (length > 1_000) expect(high - low).toBeLessThan(found / 5);
+});

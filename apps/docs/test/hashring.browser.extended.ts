@@ -54,6 +54,8 @@ describeWith([CHROMIUM], 'the hash ring in a browser', () => {
     await tabTo('Remove cache-3');
     await page.keyboard.press('Enter');
     expect(await sentence(page)).toMatch(/^cache-3 left/);
+    expect(await textOf(page, 'tr.gone .off')).toBe('');
+    expect(await textOf(page, 'tr.gone .away')).toMatch(/^\d[\d.]*\s%$/);
     // The button is gone with its row; the focus is on the one in its place.
     expect(await focused(page)).toBe('Remove cache-4');
 

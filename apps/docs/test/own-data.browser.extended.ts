@@ -30,7 +30,7 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
   }
 
   test.each([
-    ['bloom', 'A word', /Your keys found\s+100,000\s+100,000/],
+    ['bloom', 'A word', /Your keys found\s+100,000\s+100,000.*other keys\s+[\d,]+\s+0\s+[\d,]+ to [\d,]+/s],
     ['hll', 'Add a visitor', /Distinct keys\s+[\d,]+\s+100,000\s+[\d,]+ to [\d,]+/],
     ['cms', 'Estimate the count', /key-0\s+[\d,]+\s+1\s+up to [\d,]+ too high/],
   ])('%s compares its answers for a pasted list with the exact ones', async (name, keyField, row) => {
@@ -53,23 +53,27 @@ describeWith([CHROMIUM], 'the reader’s own data in a browser', () => {
       buffer: Buffer.from('\n'),
     });
     await page.getByText('There is no line').waitFor();
-    expect(await page.locator('.kit-comparison, .kit-list-pointer').count()).toBe(0);
+    expect(await textOf(page, '.kit-comparison')).toMatch(row);
     await close();
   });
 
-  test.each(['hashring', 'bloom', 'hll', 'cms'])('%s reads UTF-16, and refuses Windows-1252', async (name) => {
-    const { page, close } = await open(`demos/${name}/`);
-    const choose = (buffer: Buffer) =>
-      page.setInputFiles('input[type=file]', { name: 'names.txt', mimeType: 'text/plain', buffer });
-    const names = 'José\nJosè\nZoë\nZoé\ncafé';
+  test.each(['hashring', 'bloom', 'hll', 'cms'])(
+    '%s reads UTF-16, and refuses Windows-1252 without losing its list',
+    async (name) => {
+      const { page, close } = await open(`demos/${name}/`);
+      const choose = (buffer: Buffer) =>
+        page.setInputFiles('input[type=file]', { name: 'names.txt', mimeType: 'text/plain', buffer });
+      const names = 'José\nJosè\nZoë\nZoé\ncafé';
 
-    await choose(Buffer.from(`\uFEFF${names}`, 'utf16le'));
-    await page.getByText('names.txt: 5 lines, 5 distinct keys').waitFor();
-    await choose(Buffer.from(names, 'latin1'));
-    await page.getByRole('alert').getByText('names.txt is not UTF-8 text').waitFor();
-    expect(await textOf(page, '[data-keys]')).not.toContain('names.txt');
-    await close();
-  });
+      await choose(Buffer.from(`\uFEFF${names}`, 'utf16le'));
+      await page.getByText('names.txt: 5 lines, 5 distinct keys').waitFor();
+      await choose(Buffer.from(names, 'latin1'));
+      await page.getByRole('alert').getByText('names.txt is not UTF-8 text').waitFor();
+      expect(await textOf(page, '.kit-key-list [role=alert]')).toContain('The list above stays in use.');
+      expect(await textOf(page, '[data-keys]')).toContain('names.txt: 5 lines, 5 distinct keys');
+      await close();
+    },
+  );
 
   test('the lab refuses a file in Windows-1252, and keeps its code', async () => {
     const { page, close } = await open('course/lab/election.html');

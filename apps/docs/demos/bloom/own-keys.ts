@@ -7,6 +7,18 @@ import type { Requirements } from './state.ts';
 
 const ABSENT_KEYS = 100_000;
 
+/** The number of false positives is binomial, and the range has two standard deviations to each side. */
+function rangeOf(filter: BloomFilter, keyCount: number): string {
+  const { hashCount, bitCount } = filter;
+  const rate = filter.estimateFalsePositiveRate();
+  // The estimate assumes independent bits. In a tiny filter, a key's bits may coincide, and so may the hashes of two keys.
+  const rateError = (rate * hashCount ** 2) / bitCount + (3 * keyCount) / bitCount ** 2;
+
+  const mean = ABSENT_KEYS * rate;
+  const margin = 2 * Math.sqrt(mean * (1 - rate)) + ABSENT_KEYS * rateError;
+  return `${number(Math.max(0, Math.floor(mean - margin)))} to ${number(Math.ceil(mean + margin))}`;
+}
+
 export function* compareFilter({ keys }: KeySet, { falsePositiveRate, layout }: Requirements): ComparisonSteps {
   const filter = BloomFilter.forItems({ expected: keys.length, falsePositiveRate, layout });
   const exact = new Set<string>();
@@ -34,7 +46,7 @@ export function* compareFilter({ keys }: KeySet, { falsePositiveRate, layout }: 
         question: `Found among ${number(ABSENT_KEYS)} other keys`,
         estimate: number(falsePositives),
         exact: '0',
-        statedError: `up to ${rate} (${number(ABSENT_KEYS * falsePositiveRate)}) on average`,
+        statedError: `${rangeOf(filter, keys.length)}, about 95 % of the time`,
       },
     ],
     lookUp: (key) => ({

@@ -18,7 +18,6 @@ const UNITS: Readonly<Record<Unit, string>> = { keys: 'Each key once', lines: 'E
     heading="Keys"
     :list="{ title: source.title, keySet: source.keySet(options.field) }"
     @use="(text, title) => emit('use', new KeySource(text, title, true))"
-    @refuse="emit('use', undefined)"
     @field="run.setOptions({ ...options, field: $event })"
   >
     <p v-if="source.own"

@@ -17,11 +17,14 @@ const loads = computed(() => props.measure.loads(state.value, unit.value));
 const movement = computed(() => props.measure.movement(props.run.before.value, state.value, unit.value));
 const sum = (list: { count: number }[]): number => list.reduce((all, { count }) => all + count, 0);
 const gained = (id: string): number => sum(movement.value.flows.filter(({ to }) => to === id));
+const lost = (id: string): number => sum(movement.value.flows.filter(({ from }) => from === id));
+/** The share of all keys or requests that the last event took from the node. */
+const movedAway = (id: string): string => (lost(id) > 0 ? percent(lost(id) / movement.value.total) : '');
 /** Nodes that the last event took away: they keep a row, so that one sees what they left behind. */
 const gone = computed(() =>
   props.run.before.value.nodes
     .filter(({ slot }) => !state.value.nodes.some((node) => node.slot === slot))
-    .map((node) => ({ ...node, count: sum(movement.value.flows.filter(({ from }) => from === node.id)) })),
+    .map((node) => ({ ...node, count: lost(node.id) })),
 );
 const scale = computed(() => {
   const shares = loads.value.flatMap(({ share, expected }) => [share, expected]);
@@ -69,6 +72,7 @@ const reasons = computed(
           <th scope="col" class="load">Load <span class="kit-quiet">| = its share</span></th>
           <th scope="col" class="figure">{{ unit === 'keys' ? 'Keys' : 'Requests' }}</th>
           <th scope="col" class="figure">Off by</th>
+          <th scope="col" class="figure">Moved away</th>
           <th scope="col"><span class="visually-hidden">Take away</span></th>
         </tr>
       </thead>
@@ -124,7 +128,8 @@ const reasons = computed(
           <td class="figure"
             >{{ number(count) }}<small v-if="gained(id) > 0" class="moved"> +{{ number(gained(id)) }}</small></td
           >
-          <td class="figure">{{ off(share, expected) }}</td>
+          <td class="figure off">{{ off(share, expected) }}</td>
+          <td class="figure away">{{ movedAway(id) }}</td>
           <td class="act">
             <button
               type="button"
@@ -146,7 +151,8 @@ const reasons = computed(
             ><div class="ring-bar"><span class="lost" :style="{ width: width(count / movement.total) }" /></div></td
           >
           <td class="figure moved">−{{ number(count) }}</td>
-          <td class="figure">{{ percent(count / movement.total) }}</td>
+          <td class="figure off" />
+          <td class="figure away">{{ movedAway(id) }}</td>
           <td />
         </tr>
       </tbody>

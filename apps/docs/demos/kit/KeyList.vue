@@ -6,15 +6,13 @@ import { counted } from './format.ts';
 import { type Field, type KeySet, keysOf } from './keys.ts';
 import { takeLongPaste } from './paste.ts';
 
-defineProps<{
+const props = defineProps<{
   heading: string;
   /** The list in use. */
   list: { readonly title: string; readonly keySet: KeySet } | null;
 }>();
 const emit = defineEmits<{
   use: [text: string, title: string];
-  /** No result for an earlier list may remain. */
-  refuse: [];
   field: [field: Field];
 }>();
 
@@ -27,8 +25,7 @@ const errorMessage = ref('');
 const over = ref(false);
 
 function refuse(message: string): void {
-  errorMessage.value = message;
-  emit('refuse');
+  errorMessage.value = props.list === null ? message : `${message} The list above stays in use.`;
 }
 
 function use(content: string, title = 'Your list'): void {

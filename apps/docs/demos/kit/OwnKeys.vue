@@ -59,7 +59,6 @@ defineExpose({ open, show, hasList: computed(() => list.value !== null) });
     heading="Your own keys"
     :list="list"
     @use="(text, title) => (source = { text, title })"
-    @refuse="source = null"
     @field="field = $event"
   >
     <template v-if="comparison">

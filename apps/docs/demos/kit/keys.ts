@@ -31,7 +31,10 @@ const LOG_LINE = /^(\S+) \S+ \S+ \[[^\]]+\] "[A-Z]+ (\S+)[^"]*"/;
 
 /** The keys of a text. Throws `RangeError` when it has none. */
 export function keysOf(text: string, wanted?: Field): KeySet {
-  const all = text.split(/\r\n|\n|\r/).filter((line) => line.trim() !== '');
+  const all = text
+    .replace(/^\uFEFF/, '')
+    .split(/\r\n|\n|\r/)
+    .filter((line) => line.trim() !== '');
   const lines = all.slice(0, MAX_LINES);
   if (lines.length === 0) throw new RangeError('There is no line in this list: give one key a line, or an access log.');
   const fields = fieldsOf(lines);
