@@ -8,6 +8,7 @@ import { captionOf } from '../demos/player/captions.ts';
 import { rulesOf } from '../demos/player/rules.ts';
 import { choices, demoOf } from '../demos/player/scene.ts';
 import { chosenBySeed } from '../demos/player/seed.ts';
+import { movesOf } from '../demos/player/tour.ts';
 import { pingScene } from '../demos/protocol/scene.ts';
 import { raftScene } from '../demos/raft/scene.ts';
 
@@ -59,6 +60,20 @@ test('a Raft caption names the one effect that matters', () => {
     'The writes of n2 are flushed to disk.',
     'n1 has a majority of votes and becomes leader of term 2.',
   ]);
+});
+
+test('the captions of a write on a Raft leader in the minority say that its client waits, and then fails', () => {
+  const actions = movesOf(raftScene).flatMap((move) => move.actions);
+  const captions = captionsOf(raftScene, demoOf(raftScene).defaults, (_stage, i) => actions[i]);
+  expect(captions).toContain('n3 appends entry 5 to its log. The client waits for the commit.');
+  expect(captions).toContain('n3 discards its conflicting entries from index 5 on. The request fails: superseded.');
+});
+
+test('a caption says that the outcome of a request is unknown when its node crashes', () => {
+  const actions = movesOf(raftScene).flatMap((move) => move.actions);
+  const asked = actions.slice(0, actions.findIndex((id) => id.startsWith('ask n3')) + 1);
+  const captions = captionsOf(raftScene, demoOf(raftScene).defaults, (_stage, i) => [...asked, 'crash n3 0'][i]);
+  expect(captions.at(-1)).toContain('The client’s outcome is unknown.');
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /** Two traitors of four in the built site, on a phone: by Play and by keyboard. */
 import { CHROMIUM, describeWith } from '@dsys/machine-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openPage, openSite, overflow, type Site, textOf, visitWithoutTime } from './browser.ts';
+import { openPage, openSite, overflow, pressPlay, type Site, textOf, visitWithoutTime } from './browser.ts';
 
 describeWith([CHROMIUM], 'two traitors of four, in a browser', () => {
   let site: Site;
@@ -38,6 +38,15 @@ describeWith([CHROMIUM], 'two traitors of four, in a browser', () => {
     expect(await textOf(page, '.pbft-verdict')).toContain('Two honest ledgers differ.');
     expect(await page.locator('.pbft-card.traitor', { hasText: 'Caught.' }).count()).toBe(2);
     expect(await overflow(page)).toBeLessThanOrEqual(0);
+    await close();
+  });
+
+  test('with one traitor, the last sentence names the owner', async () => {
+    const { page, close } = await openPage(site);
+    await visitWithoutTime(page, `${site.url}demos/pbft/index.html`);
+    await page.getByRole('radio', { name: 'acme', exact: true }).press('Space');
+    await pressPlay(page);
+    expect(await textOf(page, '.kit-sentence')).toContain('the house is Bob’s.');
     await close();
   });
 });

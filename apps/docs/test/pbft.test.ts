@@ -56,6 +56,12 @@ function pressPlay(begin: State) {
 
 const ledgersOf = (state: State) => honestIn(state).map((id) => ledgerOf(state.net, id).join());
 
+test('with one traitor, Play ends with the owner of the house, and not with the votes for the loser', () => {
+  const { state, said } = pressPlay(start({ scene: 'one' }));
+  expect(ledgersOf(state)).toEqual(['Bob,Ann', 'Bob,Ann', 'Bob,Ann']);
+  expect(said.at(-1)).toBe('Ann’s request commits too late. All honest ledgers agree: the house is Bob’s.');
+});
+
 test('the first click plays one request: pre-prepare, prepare, commit, reply, in the 24 messages of the paper', () => {
   const { state, said } = pressPlay(start({ scene: 'none' }));
   expect(said).toEqual([

@@ -64,6 +64,9 @@ describe('Raft', () => {
     expect(logs(under('commits “c”'))).toEqual(['a c', 'a c?', 'a b?']);
     expect(roles(under('steps down'))).toEqual(['leader', 'follower', 'follower']);
     expect(logs(under('replace “b”'))[2]).toBe('a');
+    const failures = ({ world }) => world.history().filter(({ type }) => type === 'fail');
+    expect(failures(under('steps down'))).toEqual([]);
+    expect(failures(under('told that the write failed'))).toHaveLength(1);
     expect(logs(under('All logs match'))).toEqual(['a c', 'a c', 'a c']);
   });
 

@@ -17,6 +17,8 @@ export function narrate(before: State, action: Action, after: State): string {
     const [ofA, ofB] = difference.map((id) => ledgerOf(after.net, id)[0]);
     return `${a} records ${ofA}, but ${b} records ${ofB}. The signatures identify the traitors.`;
   }
+  if (isOver(after) && !isOver(before)) return conclusion(after);
+
   switch (action.type) {
     case 'ask':
       return asked(after);
@@ -27,6 +29,15 @@ export function narrate(before: State, action: Action, after: State): string {
     case 'deliver':
       return received(before, [action], after);
   }
+}
+
+/** With one traitor, the losing request is ordered last, so the last votes are not for the owner. */
+const isOver = (state: State): boolean =>
+  state.scene === 'one' && honestIn(state).every((id) => ledgerOf(state.net, id).length === 2);
+
+function conclusion(state: State): string {
+  const [owner, loser] = ledgerOf(state.net, honestIn(state)[0]!);
+  return `${loser}’s request commits too late. All honest ledgers agree: the house is ${owner}’s.`;
 }
 
 function asked({ scene, asked: buyers }: State): string {

@@ -1,6 +1,6 @@
 /** Captions: one idea per event, short enough to read while the run plays. `narration.ts` has the full narration. */
 import type { ProtocolTypes } from '@dsys/core';
-import { describeInvariant } from '@dsys/sim';
+import { describeInvariant, type HistoryEvent } from '@dsys/sim';
 import { counted } from '../kit/format.ts';
 import type { Act } from './acts.ts';
 import { historySince } from './clients.ts';
@@ -32,15 +32,26 @@ export function captionOf<V extends ProtocolTypes>(
   const broken = after.world.violation();
   if (broken !== null) return `The invariant “${describeInvariant(broken.invariant)}” is violated.`;
   const event = what({ ...scene, label: (message) => briefLabelOf(scene, message) }, before, act);
-  const candidates = [scene.brief.headline(before, after, act), responseIn(before, after), event];
+  const headline = scene.brief.headline(before, after, act);
+  const responses = historySince(before, after);
+
+  // The picture shows the protocol's progress, but not that a request was unsuccessful. So that takes precedence.
+  const failure = failureIn(responses);
+  const failures = failure === null ? [] : [`${headline ?? event} ${failure}`, failure];
+  const candidates = [...failures, headline, successIn(responses), event];
   return candidates.find((text) => text !== null && wordCount(text) <= MAX_CAPTION_WORDS) ?? summaryOf(act);
 }
 
-function responseIn<V extends ProtocolTypes>(before: Stage<V>, after: Stage<V>): string | null {
-  const response = historySince(before, after).findLast(({ type }) => type === 'ok' || type === 'fail');
+function successIn(events: readonly HistoryEvent[]): string | null {
+  const response = events.findLast(({ type }) => type === 'ok');
+  return response === undefined ? null : `The client receives: ${String(response.value ?? 'success')}.`;
+}
+
+function failureIn(events: readonly HistoryEvent[]): string | null {
+  const response = events.findLast(({ type }) => type === 'fail' || type === 'info');
   if (response === undefined) return null;
-  const outcome = response.type === 'ok' ? 'The client receives' : 'The request fails';
-  return `${outcome}: ${String(response.value ?? 'it was not applied')}.`;
+  if (response.type === 'info') return 'The client’s outcome is unknown.';
+  return `The request fails: ${String(response.value ?? 'it was not applied')}.`;
 }
 
 /** For events whose description is too long, such as a cut of many links. */

@@ -10,7 +10,7 @@ import { firstTruncated, labelOfMessage } from './narration.ts';
 export const brief: Brief<RaftTypes> = {
   headline: (before, after, act) =>
     stepsBy(before, after, ({ executor }) => stateOf(executor!.core), act)
-      .map((step) => roleChange(step) ?? logChange(step) ?? voteChange(step))
+      .map((step) => roleChange(step) ?? logChange(step, act) ?? voteChange(step))
       .find((text) => text !== null) ?? heartbeat(before, act),
   label(message) {
     const label = shortLabel(message);
@@ -39,7 +39,7 @@ function roleChange({ was, is }: RaftStep): string | null {
   return term > was.term ? `${id} sees the higher term ${term} and steps down.` : `${id} becomes a follower.`;
 }
 
-function logChange({ was, is }: RaftStep): string | null {
+function logChange({ was, is }: RaftStep, act: Act): string | null {
   const { id, log, commitIndex, snapshot } = is;
   const truncated = firstTruncated(was, is);
   if (truncated !== null) return `${id} discards its conflicting entries from index ${truncated} on.`;
@@ -47,7 +47,10 @@ function logChange({ was, is }: RaftStep): string | null {
     return `${id} replaces its log up to entry ${snapshot.index} with a snapshot.`;
   if (is.role === 'leader' && commitIndex > was.commitIndex)
     return `A majority has entry ${commitIndex} on disk, so ${id} commits it.`;
-  if (log.lastIndex > was.log.lastIndex) return `${id} appends entry ${log.lastIndex} to its log.`;
+  if (log.lastIndex > was.log.lastIndex) {
+    const waiting = act.type === 'ask' ? ' The client waits for the commit.' : '';
+    return `${id} appends entry ${log.lastIndex} to its log.${waiting}`;
+  }
   return commitIndex > was.commitIndex ? `${id} learns that entries up to ${commitIndex} are committed.` : null;
 }
 

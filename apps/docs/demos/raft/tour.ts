@@ -34,7 +34,11 @@ export const tour: readonly Chapter[] = [
     title: 'Partition',
     steps: [
       ['A partition cuts the leader off from both followers.', severing(linksBetween(['n3'], ['n1', 'n2'], 'both'))],
-      ['n3 appends “b”, but cannot commit it without a majority.', ask('n3', { propose: 'b' }), 'round'],
+      [
+        'n3 appends “b”, but cannot commit it without a majority. Its client waits.',
+        ask('n3', { propose: 'b' }),
+        'round',
+      ],
       ['n1 times out and requests votes for term 4.', 'timeout n1', 'round'],
       ['n1 is elected. n3 still acts as leader of term 3.', 'rounds'],
       ['The majority side keeps working: it commits “c”.', ask('n1', { propose: 'c' }), 'rounds'],
@@ -45,7 +49,7 @@ export const tour: readonly Chapter[] = [
     steps: [
       ['The partition heals, and the new leader sends a heartbeat.', 'heal all', 'timeout n1'],
       ['n3 sees the higher term and steps down.', 'round', 'round', 'round'],
-      ['The leader’s entries replace “b”, which was never committed.', 'round', 'round', 'round'],
+      ['The leader’s entries replace “b”. Its client is told that the write failed.', 'round', 'round', 'round'],
       ['All logs match, and no committed command was lost. Now try it yourself.', 'rounds'],
     ],
   },
