@@ -14,7 +14,7 @@ const ndjsonOf = (...calls: Call[]): string =>
   calls
     .flatMap(([process, f, value]) =>
       ['invoke', 'ok'].map((type) =>
-        JSON.stringify({ process, type, f, value: type === 'invoke' && f === 'read' ? null : value }),
+        JSON.stringify({ process, type, f, value: type === 'invoke' && /read|get/.test(f) ? null : value }),
       ),
     )
     .join('\n');
