@@ -164,7 +164,7 @@ describeWith([CHROMIUM], 'check a history, in a browser', () => {
   test('on a phone, the wrong operation is in view, in the result and on the board', async () => {
     const { page, check, close } = await openOnPhone();
     async function expectInView(): Promise<void> {
-      const { x, width } = (await page.locator('.line-bar.refused').boundingBox())!;
+      const { x, width } = (await page.locator('.line-bar.refused .body').boundingBox())!;
       expect(x).toBeGreaterThan(0);
       expect(x + width).toBeLessThan(360);
     }

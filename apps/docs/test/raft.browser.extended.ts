@@ -30,6 +30,19 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
 
   const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 
+  test('the tour says what the client of the deposed leader is told', async () => {
+    const { page, close } = await openPage(site);
+    await visit(page, site.url + PATH);
+    await page.getByRole('button', { name: 'Heal' }).first().press('Enter');
+    const captions: string[] = [];
+    for (let move = 0; move < 8; move++) {
+      await page.keyboard.press('f');
+      captions.push(await textOf(page, '.kit-sentence'));
+    }
+    expect(captions.join()).toContain('Its client is told that the write failed.');
+    await close();
+  });
+
   test('on a phone, one key press shows an election, a commit and a failover within a minute', async () => {
     const { page, close } = await openPage(site, { viewport: { width: 360, height: 760 } });
     await visitWithoutTime(page, site.url + PATH);

@@ -147,7 +147,7 @@ function checkExplanation(object, operations, whole): boolean {
   return refused.length > 0 && (copies.length > 0 || named !== undefined);
 }
 
-test.each(OBJECTS)('every state in an explanation for the model $model.name is reachable', (object) => {
+test.each(OBJECTS)('every state in an explanation for the model $model.name (%#) is reachable', (object) => {
   let [violations, withState] = [0, 0];
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const { events, operations } = record(object, seed);
