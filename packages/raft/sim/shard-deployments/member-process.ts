@@ -1,7 +1,7 @@
 /** One process of a shard's member, with the checks and the crashes that follow its log. */
 
 import { between, chance, nextUint32 } from '@dsys/core';
-import { hasCode, NODE_OPTIONS } from '@dsys/scenario-kit/life-cycle';
+import { hasCode, NODE_OPTIONS, withPausingReaders } from '@dsys/scenario-kit/life-cycle';
 import type { ServiceEnv } from '@dsys/sim';
 import { FormatRange } from '../../../core/src/replicated/format-level.ts';
 import type { Registry } from '../../../core/src/replicated/registry.ts';
@@ -87,7 +87,7 @@ export class MemberProcess {
   /** Resolves with the member's connections to all shards. */
   async start(): Promise<Connections> {
     const { env, site, shard, build, isHeld } = this;
-    const { id, storage, clock } = env;
+    const { id, storage, clock } = withPausingReaders(env);
     while (site.absent === id) await clock.sleep(POLL_MS);
     site.started.set(id, build);
     const random = (): number => nextUint32(env.random);

@@ -9,5 +9,6 @@ export { largeCallsSystem } from './large-calls/system.ts';
 export { hasCode, isDiskError, type Process } from './process.ts';
 export { withAppendOrder } from './service/append-order.ts';
 export { replicatedService } from './service/application.ts';
+export { withPausingReaders } from './service/concurrent-reads.ts';
 export { lifeCycleSystem, NODE_OPTIONS, reporter } from './system.ts';
 export type { Application, Episode, Workload } from './types.ts';

@@ -4,6 +4,7 @@
  */
 import { between, chance, pick } from '@dsys/core';
 import type { ServiceEnv } from '@dsys/sim';
+import { withWallOffset } from '../process.ts';
 import type { Member, Workload } from '../types.ts';
 
 /** A registered class. */
@@ -78,7 +79,7 @@ export function withPausingReaders(env: ServiceEnv): ServiceEnv {
   }
 
   const readerPacing = { stepsPerPiece: between(random, 1, 6), pauseMs };
-  return { ...env, clock: Object.assign({ ...clock }, { readerPacing }) };
+  return { ...env, clock: Object.assign(withWallOffset(clock, 0), { readerPacing }) };
 }
 
 interface Stirred {
