@@ -16,7 +16,11 @@ describe('large-scan', () => {
   const cost = { isCommand: false, openedObjects: 100_001, largestCopy: null, hidingType: null };
 
   test.each([
-    ['an index for a command', { isCommand: true }, /\. Keep an index, let a query find the IDs/],
+    [
+      'an index for a command',
+      { isCommand: true },
+      /twice the memory of those records\. Keep an index, let a query find the IDs/,
+    ],
     ['original() for a query', {}, /\. Scan original\(part\)/],
     ['a savepoint for the type that disables original()', { hidingType: 'queue' }, /type "queue".*beginSavepoint/],
   ])('advises %s, once', (_, changes, remedy) => {
