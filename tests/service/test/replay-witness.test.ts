@@ -143,6 +143,43 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
       expect(s.outcomes()).toEqual([1, 1, 1]);
     });
 
+    describe('if the witness is reverted while one of the others is down', () => {
+      async function withoutMajority() {
+        const s = await afterRefusal();
+        const [edited, down] = s.others;
+        await s.crash([down]);
+        await s.restart([s.witness]);
+        await s.advance(6_000);
+        return { s, edited, down };
+      }
+
+      test('the third takes no snapshot of the edit, and all serve after the revert', async () => {
+        const { s, edited } = await withoutMajority();
+        expect(s.health(edited).reasons).toContainEqual({ code: 'excluded', detail: expect.stringMatching('majority') });
+        expect(s.logs).not.toContainEqual(expect.stringMatching(`^wrote a snapshot.*"${edited}"`));
+
+        await s.restart(s.others);
+        await s.untilServing();
+        expect(s.outcomes()).toEqual([1, 1, 1]);
+      });
+
+      test('the others do not serve if that one returns with the edit', async () => {
+        const { s, down } = await withoutMajority();
+        await s.restart([down], EDITED);
+        await s.advance(14_000);
+        expect(s.outcomes()).toEqual(['waits', 'waits', 'waits']);
+
+        // Its readmission has saved the edit in a snapshot, so it also needs the repair that it asks for.
+        await s.restart(s.others);
+        await s.untilServing([s.witness]);
+        await s.advance(1_000);
+        expect(s.health(down).reasons).toContainEqual({ code: 'excluded', detail: expect.stringContaining('repair({ from') });
+        await s.run(s.member(s.witness).repair({ from: s.witness }));
+        await s.untilServing();
+        expect(s.outcomes()).toEqual([1, 1, 1]);
+      });
+    });
+
     test('allowReplayMismatch accepts the edit', async () => {
       const s = await afterRefusal();
       await s.restart(s.others, { ...EDITED, allowReplayMismatch: true });
