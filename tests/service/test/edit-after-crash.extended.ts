@@ -52,12 +52,12 @@ test.each(SEEDS)(
       await watch(pick(random, [100, 3_000, 14_000]));
     }
 
-  // A member that is down leaves the others without a majority for either version.
-  if (chance(random, 0.3)) {
-    const id = pick(random, ids);
-    steps.push(`stop ${id}`);
-    await s.crash([id]);
-  }
+    // A member that is down leaves the others without a majority for either version.
+    if (chance(random, 0.3)) {
+      const id = pick(random, ids);
+      steps.push(`stop ${id}`);
+      await s.crash([id]);
+    }
 
     for (const id of inRandomOrder()) {
       steps.push(`revert ${id}`);

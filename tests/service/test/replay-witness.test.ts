@@ -155,7 +155,10 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
 
       test('the third takes no snapshot of the edit, and all serve after the revert', async () => {
         const { s, edited } = await withoutMajority();
-        expect(s.health(edited).reasons).toContainEqual({ code: 'excluded', detail: expect.stringMatching('majority') });
+        expect(s.health(edited).reasons).toContainEqual({
+          code: 'excluded',
+          detail: expect.stringMatching('majority'),
+        });
         expect(s.logs).not.toContainEqual(expect.stringMatching(`^wrote a snapshot.*"${edited}"`));
 
         await s.restart(s.others);
@@ -173,7 +176,10 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
         await s.restart(s.others);
         await s.untilServing([s.witness]);
         await s.advance(1_000);
-        expect(s.health(down).reasons).toContainEqual({ code: 'excluded', detail: expect.stringContaining('repair({ from') });
+        expect(s.health(down).reasons).toContainEqual({
+          code: 'excluded',
+          detail: expect.stringContaining('repair({ from'),
+        });
         await s.run(s.member(s.witness).repair({ from: s.witness }));
         await s.untilServing();
         expect(s.outcomes()).toEqual([1, 1, 1]);
