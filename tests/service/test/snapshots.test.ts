@@ -109,6 +109,16 @@ describe.each(PROTOCOLS)('%s', (_, testCluster) => {
     expect(await run(member('n3').query.count())).toBe(2);
   });
 
+  test('close() waits for a snapshot whose first pass takes 16 s, and writes nothing', async () => {
+    const { logs, run, member, elapse } = await slowCluster({ checkIntervalMs: 0, nodeOptions }, 0.25);
+    await run(member('n3').call.add(1));
+    const closed = member('n3').close();
+    await elapse(34_000);
+    await run(closed);
+    expect(logs).toContainEqual(expect.stringMatching(/^wrote a snapshot.*"n3"/));
+    expect(logs.join()).not.toContain('closing without a snapshot');
+  });
+
   test('a backup waits for a slow check, and the status shows the progress of its snapshot', async () => {
     const { member, elapse } = await slowCluster({ checkIntervalMs: 100, nodeOptions });
     const { node, call } = member('n3');
