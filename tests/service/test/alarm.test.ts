@@ -248,6 +248,15 @@ describe('the trials of an alarm', () => {
     await s.advance(200);
     expect(stateOf(s).holds).toEqual([]);
   });
+
+  test('keep the warning of a refusal while the member is too busy for the next one', async () => {
+    const s = await single(withExpire((state) => state.runs.push(randomUUID())));
+    await hold(s, 0);
+    await s.advance(200);
+    vi.spyOn(s.replica('n1').trials, 'refusalOf').mockReturnValue(new NotApplied('overloaded', 'busy'));
+    await s.advance(1_000);
+    expect(warningsOf(s)).toEqual(warning('alarm-failing', 'is not deterministic'));
+  });
 });
 
 describe('the cost of an alarm', () => {

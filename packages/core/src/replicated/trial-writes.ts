@@ -23,10 +23,6 @@ export class TrialWrites {
     for (const [instance, type] of undigested) this.instances.set(instance, { type, hash: hashOf(instance, type) });
   }
 
-  get mayHaveWritten(): boolean {
-    return this.digest !== NO_WRITES || this.instances.size > 0;
-  }
-
   /** Call it after both runs were undone. */
   equals(other: TrialWrites): boolean {
     try {
