@@ -45,6 +45,21 @@ test('a state of half the heap causes a warning, and is still checked, snapshott
   expect(second.stdout).toBe('250000\n');
 });
 
+test('a state of half the heap can be replaced record by record during a snapshot', SLOW, async () => {
+  const run = await singleMember();
+  const { stdout } = await run(`
+    const fill = (files, from) => { for (let i = from; i < from + 2_000; i++) files.set(i, new Array(60).fill(i)); };
+    const db = await replicate({ ...options, checkIntervalMs: 0, log() {}, state: new Map(), commands: { fill } });
+    const fillAll = () => Promise.all(Array.from({ length: 60 }, (_, i) => db.call.fill(2_000 * i)));
+    await fillAll();
+    const snapshot = db.snapshot();
+    while (db.node.status().snapshotWrittenBytes === undefined) await sleep(1);
+    await Promise.all([snapshot, fillAll()]);
+    console.log(await db.read((files) => files.size));
+    await db.close();`);
+  expect(stdout).toBe('120000\n');
+});
+
 test('a migration for which the heap has no room fails, and one that fits is activated', SLOW, async () => {
   const run = await singleMember();
   const first = `
