@@ -19,7 +19,7 @@ test.each([
 ])('n1 objects until no majority can be unaware: %j', async ({ voters, upMs, objector, stopMs, endMs }) => {
   const clock = new ManualClock();
   const stopping = new AbortController();
-  const { sender } = scriptedNetwork(({ to }) => {
+  const { sender, sent } = scriptedNetwork(({ to }) => {
     const isUp = clock.now() >= upMs[to]?.[0] && clock.now() < upMs[to]?.[1];
     return isUp ? { type: 'repair', isAwaited: false } : refusal('unavailable', 'it is starting');
   });
@@ -34,4 +34,12 @@ test.each([
     if (clock.now() === stopMs) stopping.abort();
   }
   expect(outcome).toEqual({ isAwaited: false, endMs });
+  expect(sent).toHaveLength((voters.length - 1) * (Math.min(endMs, 10_000) / 50 + 1));
+});
+
+test('a member need not refuse if one peer knows of a repair that waits for it', async () => {
+  const { clock, sender } = scriptedNetwork(({ to }) => ({ type: 'repair', isAwaited: to === 'n3' }));
+  const node = { status: () => ({ members: { voters: peers(...THREE), learners: [] } }) };
+  const objections = new Objections({ id: 'n1', clock, node, sender, signal: sender.signal } as never);
+  expect(await objections.announceRefusal()).toBe(true);
 });

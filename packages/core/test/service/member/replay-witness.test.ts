@@ -29,7 +29,7 @@ function waitingMember(serving: string[]) {
   const registry = { ...registryOf({}), checkIndex: 5, checksums };
   const quarantine = { agreedAt: 5, isExcluded: false, provenance: { confirmedAt: 0 } };
   const stateCheck = { hasMissedCheck: false, pendingCheck: undefined, reportTimeoutMs: 2_000 };
-  const objections = { senders: new Set(), latestAtMs: 0, receive: vi.fn() };
+  const objections = { senders: new Set(), latestAtMs: 0, receive: vi.fn(), send: vi.fn() };
   const checkTimes: number[] = [];
   const context = {
     id: 'n1',
@@ -57,7 +57,7 @@ function waitingMember(serving: string[]) {
     return servedAtMs;
   }
 
-  return { checkTimes, clock, context, objections, quarantine, registry, runFor, stateCheck, wait, waits };
+  return { checkTimes, clock, context, journal, objections, quarantine, registry, runFor, stateCheck, wait, waits };
 }
 
 test('a peer that serves but has not reported causes checks, with growing pauses', async () => {
@@ -124,4 +124,43 @@ test('a member that is excluded while it asks its peers does not serve', async (
   const attempt = wait.attempt();
   quarantine.isExcluded = true;
   expect(await attempt).toBe(false);
+});
+
+test('no wait is due for a member that has all digests, or no peers', () => {
+  const verified = waitingMember([]);
+  verified.journal.unverified = null;
+  const sole = waitingMember([]);
+  sole.context.node.status = () => ({ members: { voters: peers('n1'), learners: [] } });
+  expect([verified.wait.isDue, sole.wait.isDue]).toEqual([false, false]);
+});
+
+test('a member serves next to a peer that does, if no check has had a majority', async () => {
+  const { quarantine, runFor } = waitingMember(['n3']);
+  quarantine.agreedAt = 0;
+  expect(await runFor(100)).toBe(0);
+});
+
+test('a peer that serves another state is an objector, and causes no check', async () => {
+  const { checkTimes, objections, registry, runFor } = waitingMember(['n3']);
+  registry.checksums.push({ id: 'n3', checksum: 'b', standing: 'independent' });
+  expect([await runFor(100), checkTimes]).toEqual([null, []]);
+  expect(objections.receive).toHaveBeenCalledWith('n3');
+});
+
+test('only an objection contests the replay, and its repetitions do not overlap', async () => {
+  const { objections, quarantine, runFor } = waitingMember([]);
+  await runFor(100);
+  expect(quarantine.isReplayContested).toBe(false);
+
+  objections.senders.add('n3');
+  objections.send.mockReturnValue(new Promise(() => undefined));
+  await runFor(500);
+  expect([quarantine.isReplayContested, objections.send.mock.calls.length]).toEqual([true, 1]);
+});
+
+test('no second check starts while the first waits for its commit', async () => {
+  const { context, runFor } = waitingMember(['n3']);
+  context.trySystem.mockReturnValue(new Promise(() => undefined));
+  await runFor(500);
+  expect(context.trySystem).toHaveBeenCalledOnce();
 });
