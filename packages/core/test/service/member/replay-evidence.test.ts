@@ -13,6 +13,7 @@ const JOURNALS = {
 };
 
 // One word per member, from n1: its checksum at index 5, followed by `*` for a copy. `-` is no report. The replay gives `x`.
+// A fourth member is a learner.
 test.each([
   ['- a* a', 'complete', 'disputed'],
   ['- a* a', 'partial', 'unverified'],
@@ -21,6 +22,7 @@ test.each([
   ['- x* a*', 'contradicted', 'refused for a call'],
   ['- a a', 'complete', 'refused for the state'],
   ['- a a', 'contradicted', 'refused for the state'],
+  ['- a a a*', 'contradicted', 'refused for the state'],
   ['- a b', 'contradicted', 'warned'],
   ['a* a -', 'partial', 'disputed'],
   ['a* a -', 'complete', 'unverified'],
@@ -28,10 +30,11 @@ test.each([
   ['a* a -', 'contradicted', 'refused for the state'],
   ['b a* a', 'contradicted', 'unverified'],
   ['a* a* x', 'partial', 'disputed'],
+  ['a* a* x', 'partial', 'accepted', { allowReplayMismatch: true }],
   ['a* a* x', 'complete', 'accepted'],
   ['x* x* a', 'partial', 'accepted'],
   ['- x* x', 'complete', 'accepted'],
-])('with the reports "%s" and %s digests, n1 is %s', async (text, digests, expected) => {
+])('with the reports "%s" and %s digests, n1 is %s', async (text, digests, expected, options = {}) => {
   const reports = text
     .split(' ')
     .map(([checksum, mark], i) => ({ id: `n${i + 1}`, checksum, standing: mark ? 'copy' : 'independent' }))
@@ -47,7 +50,7 @@ test.each([
     node: { logView: () => ({}), status: () => ({ members: { voters: peers('n1', 'n2', 'n3'), learners: [] } }) },
     runner: { format: {}, serializer: { error: null, checksums: async () => ['x'] } },
     quarantine: { onChecksums() {}, markDisputed: note('disputed'), markUnverified: note('unverified') },
-    settings: { log: note('warned') },
+    settings: { log: note('warned'), ...options },
   };
   const verifier = new ReplayVerifier(context as never, JOURNALS[digests], { announceRefusal: async () => false });
 
