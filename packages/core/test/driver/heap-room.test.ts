@@ -25,6 +25,18 @@ test('the heap has room again once the runtime has raised its limit, as Bun does
   expect([hasRoomWith(1_000), hasRoomWith(2_000)]).toEqual([false, true]);
 });
 
+test('a heap with room is checked once, without a collection', () => {
+  const neededBytes = vi.fn(() => 0);
+  expect([hasHeapRoom(neededBytes), neededBytes.mock.calls.length]).toEqual([true, 1]);
+});
+
+test('a runtime that reports no limit always has room', () => {
+  const statistics = vi.spyOn(v8, 'getHeapStatistics');
+  onTestFinished(() => statistics.mockRestore());
+  statistics.mockReturnValue({ used_heap_size: 900, heap_size_limit: 0 } as never);
+  expect([heapLimitBytes(), hasHeapRoom(() => 1)]).toEqual([null, true]);
+});
+
 test('a change of NODE_OPTIONS for child processes does not lower the limit', () => {
   const limitBytes = heapLimitBytes();
   vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=16');

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { handlersOf } from '../../src/replicated/definition.ts';
 import { adviceOnResult } from '../../src/service/releases/status.ts';
 import { dryRunOf as run } from './dry-run.ts';
+import { Queue, TYPES } from './instance-types.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the compiler would catch the mistakes of these migrations.
 type Migrate = (state: any) => unknown;
@@ -304,11 +305,24 @@ const LOSSES: [mistake: string, listed: string, migrate: Migrate, release?: Rele
     (s) => ({ ...s, at: { ...s.at } }),
     { stored: { at: DUE, name: 'x', tags: {} }, before: {} },
   ],
+  ['removes a record, and spreads the date of the other', 'state[*].due (emptied)', () => [{ due: {} }], INVOICES],
   [
-    'removes a record, and spreads the date of the other',
-    'state[*].due (emptied)',
-    () => [{ due: {} }],
-    { stored: [{ due: DUE }, { due: DUE }] },
+    'removes an empty list, and unsets an item of another',
+    'state[*][*] (undefined)',
+    () => [[1, undefined]],
+    { stored: [[1, 2], []] },
+  ],
+  [
+    'replaces a Temporal value by another one elsewhere',
+    'state.a (missing)',
+    () => ({ b: DUE.add({ days: 1 }) }),
+    { stored: { a: DUE }, state: {} },
+  ],
+  [
+    'computes NaN at a link and below it',
+    'state[*].next (NaN or invalid)',
+    () => [{ next: Number.NaN }, { next: { next: { next: Number.NaN } } }],
+    { stored: [{ next: 1 }, { next: { next: { next: 2 } } }] },
   ],
   [
     'renames a nullable field, and drops one of its values',
@@ -698,6 +712,12 @@ test('a date counts as emptied even if the program has registered its class', as
   const previous = { state: [], commands: {}, types };
   const next = { ...previous, stateVersion: 2, previous, migrate: () => [{}] };
   await expect(run(next, [DUE])).rejects.toThrow('state[*] (emptied)');
+});
+
+test('a migration may turn an instance of another registered class into {}', async () => {
+  const previous = { state: [], commands: {}, types: TYPES };
+  const next = { ...previous, stateVersion: 2, previous, migrate: () => [{}] };
+  expect(await run(next, [new Queue()])).toEqual([{}]);
 });
 
 test('a migration cannot change a constant that its predecessor has returned', async () => {
