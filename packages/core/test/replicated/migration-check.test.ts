@@ -473,6 +473,7 @@ test.each<[string, Migrate, Release?]>([
   ['keeps a record that refers to the state', (s) => s, { stored: withCycle(), before: { open: 1 } }],
   ['moves bytes', ({ a }) => ({ b: a }), { stored: { a: Uint8Array.of(1) }, state: {} }],
   ['moves a counter, and resets it', ({ next }) => ({ next: 1, last: next }), COUNTER],
+  ['replaces a counter by a record', ({ next }) => ({ next: { invoice: next + 1 } }), COUNTER],
   ['changes a counter', ({ next }) => ({ next: next + 1 }), COUNTER],
   ['gives an unchanged number another default', () => ({ next: 7 }), { stored: { next: 1 }, state: { next: 7 } }],
   ['replaces null by the default', () => ({ next: 1 }), { ...COUNTER, stored: { next: null } }],
