@@ -12,6 +12,7 @@ import { FOUNDERS_LEVEL_FILE, writeFoundersLevel } from '../../../packages/core/
 import * as replicas from '../../../packages/core/src/service/member/replica.ts';
 import { bank } from '../sharded-bank.ts';
 import { clusterAtLevel, holdLevel } from './old-level.ts';
+import { PAYMENTS } from './payments.ts';
 import { gate, PROTOCOL_NAMES, RequestFailed, type Scenario, scenario } from './scenario.ts';
 import { IDS, PROTOCOLS, virtualCluster, virtualTime } from './virtual-cluster.ts';
 
@@ -114,6 +115,13 @@ describe.each(PROTOCOL_NAMES)('a new cluster on %s', (protocol) => {
       expect(await startAll(s, [founder])).toEqual([FORMAT_LEVEL]);
       await expectTransaction(s, founder);
     });
+  });
+
+  test('with registered types, whose state is created at level 5, starts at the newest level', async () => {
+    const s = await unstarted(PAYMENTS);
+    await untilRecorded(s);
+    await crashAll(s);
+    expect(await startAll(s, ['n1', 'n2'])).toEqual([FORMAT_LEVEL, FORMAT_LEVEL]);
   });
 
   test('waits for a founder that does not state its level, and names it', async () => {
