@@ -57,7 +57,7 @@ export const EDIT_ROWS = [
     const counting = (state: Untyped, n: number) => [add(state, n), ++state.calls];
     const state = { ...COUNTER.state, calls: 0 };
     await bench.cluster.crash('n1');
-    await bench.deployRefused({ ...withCommands({ add: counting }), state }, /A call of "add".*as a new version/);
+    await bench.deployRefused({ ...withCommands({ add: counting }), state }, /A call of "add".*the previous code/);
     await bench.deploy(COUNTER, ['n1']);
 
     const next = { ...withCommands({ add: [add, counting] }), state };
