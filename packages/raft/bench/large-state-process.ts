@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { replicate } from '@dsys/raft/service';
-import { addOrders } from './large-state-orders.ts';
+import { addOrders, type Orders, orderOf } from './large-state-orders.ts';
+import { CALLS_PER_SECOND, Traffic } from './large-state-traffic.ts';
 
 const [id, dir, members, checkIntervalMs] = process.argv.slice(2) as [string, string, string, string];
 
@@ -51,17 +52,24 @@ const db = await replicate({
   dir,
   members: JSON.parse(members) as Record<string, string>,
   checkIntervalMs: Number(checkIntervalMs),
+  timeoutMs: 600_000,
   log(_level: string, message: string, fields: Readonly<Record<string, unknown>>) {
     if (message === 'checked the state') checksMs.push(fields['tookMs'] as number);
     if (message === 'lost the leader')
       console.log(`${id} lost the leader after ${Math.round(process.uptime())} s: ${fields['reason']}`);
   },
-  state: new Map<string, object>(),
+  state: new Map() as Orders,
   commands: {
     add(orders, count: number) {
       addOrders(orders, count, this.now);
     },
+    pay: (orders, n: number) => ++orders.get(`order-${n}`)!.cents,
+    replace(orders, n: number) {
+      orders.delete(`order-${n}`);
+      orders.set(`order-${n}`, orderOf(n, this.now));
+    },
   },
+  queries: { cents: (orders, n: number) => orders.get(`order-${n}`)!.cents },
 });
 const startMs = performance.now() - startedAt;
 
@@ -81,9 +89,27 @@ function longestOwnTurnMs(): number {
   return longest;
 }
 
+/** Of ten calls, eight change a record, one replaces a record in the `Map`, and one is a linearizable query. */
+function callOneOf(records: number, count: number): Promise<unknown> {
+  const n = Math.floor(Math.random() * records);
+  if (count % 10 === 0) return db.call.replace(n);
+  return count % 10 === 5 ? db.query.cents(n) : db.call.pay(n);
+}
+
+let traffic: Traffic | undefined;
+
 const jobs = {
+  startTraffic(records: number) {
+    traffic = new Traffic(CALLS_PER_SECOND, (count) => callOneOf(records, count));
+  },
+  slowestCall: () => traffic!.takeSlowestMs(),
+  checkState: () => db.checkState(),
+  async close() {
+    await traffic?.stop();
+    await db.close();
+  },
   add: (count: number) => db.call.add(count),
-  snapshot: () => timed(() => db.snapshot({ timeoutMs: 600_000 })),
+  snapshot: () => timed(() => db.snapshot()),
   /** Returns the duration of the next check. */
   async check() {
     for (const end = performance.now() + 120_000; checksMs.length === 0; await sleep(20))

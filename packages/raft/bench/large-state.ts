@@ -2,19 +2,23 @@
  * Measures `replicate()` with a `Map` of records of five fields: `--records 1000000 --rounds 10`.
  *
  * Three processes with the default timeouts each take a snapshot and check their state in every round. Then a follower
- * loses its disk and installs a snapshot. `v8.serialize` blocks for long enough to cause an election, so this process
- * runs it on an equal `Map` after the members have stopped. The exit code is 1 if a figure misses its target.
+ * loses its disk and installs a snapshot. In further rounds, they take calls during snapshots, checks and restarts.
+ *
+ * `v8.serialize` blocks for long enough to cause an election, so this process runs it on an equal `Map` after the members
+ * have stopped. Redis is measured then too, if it is in PATH. The exit code is 1 if a figure misses its target.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { serialize } from 'node:v8';
 import { median } from '@dsys/bench-kit';
 import { freePort } from '@dsys/machine-kit/ports';
 import { addOrders, type Orders } from './large-state-orders.ts';
 import type { Jobs } from './large-state-process.ts';
+import { redisVersion, slowestRedisWritesMs } from './large-state-redis.ts';
 
 const { values } = parseArgs({
   options: {
@@ -35,6 +39,8 @@ const IDS = ['n1', 'n2', 'n3'];
 const BATCH = 5_000;
 /** The members check their state soon after each command. */
 const CHECK_INTERVAL_MS = 100;
+/** Only a request, a close and a start run a check. */
+const RARE_CHECKS_MS = 3_600_000;
 
 const addresses: Record<string, string> = {};
 for (const id of IDS) addresses[id] = `127.0.0.1:${await freePort()}`;
@@ -76,6 +82,43 @@ async function load(): Promise<void> {
   for (const member of members) await member.kill();
 }
 
+type Member = Awaited<ReturnType<typeof start>>;
+
+/** Returns the time of the slowest call in each round, by what happens meanwhile. */
+async function timeCalls(): Promise<Map<string, number[]>> {
+  const members = await Promise.all(IDS.map((id) => start(id, RARE_CHECKS_MS)));
+  for (const member of members) await member.run('startTraffic', records);
+
+  const cases: Record<string, (leader: Member, follower: Member) => Promise<unknown>> = {
+    'two quiet seconds': () => sleep(2_000),
+    "a follower's snapshot": (_, follower) => follower.run('snapshot'),
+    "the leader's snapshot": (leader) => leader.run('snapshot'),
+    'a state check': (leader) => leader.run('checkState'),
+    async "a follower's restart"(_, follower) {
+      await follower.run('close');
+      await follower.kill();
+      const restarted = await start(follower.id, RARE_CHECKS_MS);
+      members[members.indexOf(follower)] = restarted;
+      await restarted.run('startTraffic', records);
+    },
+  };
+
+  const slowestCallMs = async () => Math.max(...(await Promise.all(members.map((each) => each.run('slowestCall')))));
+  const timesMs = new Map<string, number[]>();
+  for (let round = 0; round < rounds; round++) {
+    for (const [name, run] of Object.entries(cases)) {
+      const { leader } = await members[0]!.run('report');
+      await sleep(1_000);
+      await slowestCallMs();
+      await run(members.find(({ id }) => id === leader)!, members.find(({ id }) => id !== leader)!);
+      timesMs.getOrInsert(name, []).push(await slowestCallMs());
+    }
+  }
+
+  for (const member of members) if ((await member.run('report')).hasDiverged) throw new Error('the states differ');
+  return timesMs;
+}
+
 /** Returns the median processor time of `v8.serialize` for the members' state, in milliseconds. */
 function timeSerialize(): number {
   const orders: Orders = new Map();
@@ -115,6 +158,11 @@ try {
     throw new Error('the states differ');
 
   for (const kill of kills) await kill();
+  const callsMs = await timeCalls();
+
+  for (const kill of kills) await kill();
+  const redis = redisVersion();
+  const redisMs = redis === null ? null : await slowestRedisWritesMs(records, rounds, folder);
   const serializeMs = timeSerialize();
 
   const snapshotCpuMs = median(snapshots.map(({ cpuMs }) => cpuMs));
@@ -132,6 +180,12 @@ try {
   print('heap and buffers at rest (MiB)', atRest[0]!.heap / 2 ** 20);
   print('peak / rest, heap and buffers with garbage', growth('heap'), 2);
   print('peak / rest, resident memory', growth('rss'), 2);
+  for (const [name, timesMs] of callsMs) print(`slowest call during ${name} (ms)`, median(timesMs));
+  if (redisMs === null) {
+    console.log('Redis is not measured, because redis-server is not in PATH.');
+  } else {
+    print(`slowest write during BGSAVE, Redis ${redis} (ms)`, median(redisMs));
+  }
 } finally {
   for (const kill of kills) await kill();
   await rm(folder, { recursive: true, force: true });
