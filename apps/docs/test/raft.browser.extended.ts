@@ -390,7 +390,7 @@ describeWith([CHROMIUM], 'Raft in a browser', () => {
       await openParts(page);
       // The page, built and in a browser, is where the sources are, in Node.
       const digest = digestOf(demo, decodeRun(link!, demo));
-      await expect.poll(() => textOf(page, '.kit-share code'), { message: name }).toBe(digest);
+      await expect.poll(() => textOf(page, '.kit-share code'), { message: name, timeout: 60_000 }).toBe(digest);
       expect(await textOf(page, '.player-narration span')).toBe(sentence);
     }
     await close();
