@@ -64,7 +64,7 @@ export interface RegisteredMember {
 
 const STANDINGS = ['independent', 'copy', 'suspect'] as const;
 
-/** The weight of a report. A `copy` took its state from a peer. A `suspect` state has failed a check, and has no vote. */
+/** The weight of a report. `copy` marks a dependent state (`provenance.ts`). A `suspect` state has failed a check, and has no vote. */
 export type Standing = (typeof STANDINGS)[number];
 
 export interface Checksum {

@@ -47,7 +47,8 @@ export const openRepair = ({ repair }: Registry): ChosenRepair | null =>
 export const repairAwaiting = ({ repair }: Registry, id: NodeId): ChosenRepair | null =>
   repair?.waitingFor.includes(id) ? repair : null;
 
-export const isDonorReady = ({ from, waitingFor }: ChosenRepair): boolean => !waitingFor.includes(from);
+export const isDonorReady = ({ from, waitingFor }: Pick<ChosenRepair, 'from' | 'waitingFor'>): boolean =>
+  !waitingFor.includes(from);
 
 export function applyRepairCommand(registry: Registry, command: RepairCommand, index: number): Registry {
   const repair = openRepair(registry);

@@ -75,7 +75,7 @@ test('a repaired member stays excluded until its marker has been removed, and th
   };
   quarantine.markOutvoted(9);
   await quarantine.storeMarkers();
-  quarantine.stage = 'confirmed';
+  quarantine.onAgreed(9);
 
   vi.spyOn(storage.snapshots, 'remove').mockImplementationOnce(() => Promise.reject(FAILURE));
   expect(await afterTick()).toEqual(['confirmed', 'excluded-at-9']);

@@ -3,14 +3,14 @@
  *
  *     excluded-at-INDEX            an empty marker, from being outvoted until the repaired state is durable
  *     disputed-at-INDEX            the same for an exclusion that does not prove the state wrong
- *     copied-at-INDEX              an empty marker, while the state is a copy; see `provenance.ts`
+ *     copied-at-INDEX              an empty marker, while the state is dependent; see `provenance.ts`
  *     replaced-state-INDEX-BOOT    a snapshot of the state that a repair replaced, which only an operator deletes
  */
 import type { SnapshotStore, Storage } from '@dsys/wal';
 import { refusedReads } from '../../executor/failure-marks.ts';
 import { delegateTo } from '../cluster/disk-record.ts';
 
-export const MARKERS = { outvoted: 'excluded-at-', disputed: 'disputed-at-', copied: 'copied-at-' } as const;
+export const MARKERS = { outvoted: 'excluded-at-', disputed: 'disputed-at-', dependent: 'copied-at-' } as const;
 const REPLACED_STATE = 'replaced-state-';
 const PREFIXES = [...Object.values(MARKERS), REPLACED_STATE];
 /** The `snapshotName` of a peer's snapshot, with its log index. */

@@ -1,15 +1,18 @@
 /** Counts the reports of a state check, and derives the verdict on one member's state. */
 import type { NodeId } from '@dsys/transport';
 import type { Checksum, Registry } from '../../replicated/registry.ts';
-import { isDonorReady, openRepair } from '../../replicated/repairs.ts';
+import { type ChosenRepair, isDonorReady, openRepair } from '../../replicated/repairs.ts';
 import type { ServiceNode } from '../protocol.ts';
+
+/** The format level from which the reports in a log can exclude a member. */
+export const EXCLUSION_LEVEL = 5;
 
 export interface Tally {
   /** The reports of the current voters, except suspect states and those that a repair may be about to replace. */
   readonly reports: readonly Checksum[];
   /** The reports with the checksum of a majority of all voters. It is empty if there is no such checksum. */
   readonly majority: readonly Checksum[];
-  /** Whether that majority needs no copy. */
+  /** Whether it is still a majority without the dependent reports; see `provenance.ts`. */
   readonly isIndependent: boolean;
   /** Whether all voters are in the majority. */
   readonly isUnanimous: boolean;
@@ -20,12 +23,21 @@ export interface Tally {
 export const differ = (reports: readonly Checksum[]): boolean =>
   reports.some(({ checksum }) => checksum !== reports[0]!.checksum);
 
-export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Tally {
-  const voters = node.status().members?.voters ?? [];
-  const repair = openRepair(registry);
+export const votersOf = (node: Pick<ServiceNode, 'status'>): NodeId[] =>
+  (node.status().members?.voters ?? []).map(({ id }) => id);
+
+/** Counts the reports of the registry's check. */
+export const tally = (registry: Registry, node: Pick<ServiceNode, 'status'>): Tally =>
+  countReports(registry.checksums, votersOf(node), openRepair(registry));
+
+export function countReports(
+  checksums: readonly Checksum[],
+  voters: readonly NodeId[],
+  repair: Pick<ChosenRepair, 'from' | 'waitingFor'> | null,
+): Tally {
   const unrepaired = repair !== null && isDonorReady(repair) ? repair.waitingFor : [];
-  const reports = registry.checksums.filter(
-    ({ id, standing }) => voters.some((voter) => voter.id === id) && standing !== 'suspect' && !unrepaired.includes(id),
+  const reports = checksums.filter(
+    ({ id, standing }) => voters.includes(id) && standing !== 'suspect' && !unrepaired.includes(id),
   );
   const isMajority = (subset: readonly Checksum[]): boolean => 2 * subset.length > voters.length;
   const majority = reports.filter(({ checksum }) => isMajority(reports.filter((other) => other.checksum === checksum)));
@@ -35,20 +47,20 @@ export function tally(registry: Registry, node: Pick<ServiceNode, 'status'>): Ta
     majority,
     isIndependent: isMajority(majority.filter(({ standing }) => standing === 'independent')),
     isUnanimous: majority.length === voters.length,
-    isComplete: voters.every((voter) => registry.checksums.some(({ id }) => id === voter.id)),
+    isComplete: voters.every((voter) => checksums.some(({ id }) => id === voter)),
   };
 }
 
 /** Returns the voters that have not reported the latest check. */
 export const silentVoters = ({ checksums }: Registry, node: Pick<ServiceNode, 'status'>): NodeId[] =>
-  (node.status().members?.voters ?? []).map(({ id }) => id).filter((id) => checksums.every((each) => each.id !== id));
+  votersOf(node).filter((id) => checksums.every((each) => each.id !== id));
 
 export type Verdict =
   /** It equals the majority's state, or the chosen one. */
   | 'agreed'
-  /** It differs from a majority that needs no copy. */
+  /** It differs from an independent majority. */
   | 'outvoted'
-  /** It differs from a majority that needs a copy. */
+  /** It differs from a majority that needs a dependent report. */
   | 'disputed'
   /** It differs from the chosen state. */
   | 'overruled';

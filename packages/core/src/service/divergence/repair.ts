@@ -13,7 +13,7 @@ import type { Replica } from '../member/replica.ts';
 import { durableSnapshot, type SnapshotContext } from '../member/snapshots.ts';
 import type { StateCheck } from '../member/state-check.ts';
 import { differ, tally } from './majority.ts';
-import type { StateCopy } from './replaceable-machine.ts';
+import type { TransferredState } from './replaceable-machine.ts';
 
 export type RepairContext = SnapshotContext &
   Pick<
@@ -86,7 +86,7 @@ export class Repair implements Part {
     const { id, quarantine, settings, sync, trySystem } = this.context;
     if (!quarantine.lacksChosenState || !(await sync()) || this.hasChoiceChanged()) return;
     const { index, checkIndex } = this.chosen!;
-    if (quarantine.provenance.copiedAt < checkIndex) return quarantine.onAgreed(index);
+    if (quarantine.provenance.dependentAt < checkIndex) return quarantine.onAgreed(index);
     settings.log('error', "cancelling the repair, because this member has received a peer's state since", { node: id });
     await trySystem({ type: 'cancelRepair', repairIndex: index });
   }
@@ -117,10 +117,10 @@ export class Repair implements Part {
 
   private async replace(): Promise<void> {
     const { clock, quarantine, replaceable, signal } = this.context;
-    const copy = await this.attempt(() => this.prepareCopy());
+    const state = await this.attempt(() => this.prepareTransfer());
     const slicer = new TimeSlicer(clock, undefined);
     const isWanted = (): boolean => quarantine.mayReplace && !this.hasChoiceChanged() && !signal.aborted;
-    if (copy !== null) await replaceable.replace(copy, isWanted, () => (slicer.isDue ? slicer.turn() : undefined));
+    if (state !== null) await replaceable.replace(state, isWanted, () => (slicer.isDue ? slicer.turn() : undefined));
     replaceable.stopRecording();
   }
 
@@ -150,7 +150,7 @@ export class Repair implements Part {
   }
 
   /** Fetches a donor's state, and keeps this member's own on disk. */
-  private async prepareCopy(): Promise<StateCopy> {
+  private async prepareTransfer(): Promise<TransferredState> {
     const { id, clock, replaceable, settings, signal, sync } = this.context;
     await pause(clock, ANNOUNCEMENT_MS, signal);
     replaceable.startRecording();
@@ -159,21 +159,21 @@ export class Repair implements Part {
     const donor = donors[this.failures % donors.length]!.id;
     settings.log('info', 'copying the state of another member', { node: id, donor });
 
-    const copy = await this.fetch(donor);
+    const state = await this.fetch(donor);
     await this.transferLeadership();
 
     // A leader acts on its registry, which the replacement sets back for a moment.
-    if (!(await this.until(() => replaceable.index >= copy.index && this.context.leader !== id))) {
+    if (!(await this.until(() => replaceable.index >= state.index && this.context.leader !== id))) {
       throw new Error(`this member still leads, or has not caught up with ${donor}`);
     }
     if (!(await sync()) || this.hasChoiceChanged()) throw new Error('this member is not up to date');
 
-    await replaceable.keep(copy);
-    return copy;
+    await replaceable.keep(state);
+    return state;
   }
 
   /** Gives up if the operator starts or cancels a repair, most likely because this donor is lost. */
-  private async fetch(donor: NodeId): Promise<StateCopy> {
+  private async fetch(donor: NodeId): Promise<TransferredState> {
     const ended = new AbortController();
     void this.until(() => ended.signal.aborted, Number.POSITIVE_INFINITY).then(() => ended.abort());
     return this.context.transfer.fetch(donor, ended.signal).finally(() => ended.abort());
@@ -181,7 +181,7 @@ export class Repair implements Part {
 
   /**
    * Returns the majority of a new check. If members are down and there is none, the remaining voters must be unanimous.
-   * Copies do not count, because a restart may have corrected this member's state since it was outvoted.
+   * Dependent members do not count, because a restart may have corrected this member's state since it was outvoted.
    */
   private async findDonors(): Promise<readonly Checksum[]> {
     const { id, node, registry } = this.context;

@@ -11,7 +11,7 @@ import type { StateMachine } from '../../protocol/state-machine.ts';
 import type { Quarantine } from './quarantine.ts';
 
 /** The state, registry and sessions after the entry at `index`. */
-export interface StateCopy {
+export interface TransferredState {
   readonly index: number;
   readonly chunks: AsyncIterable<Uint8Array>;
 }
@@ -84,7 +84,7 @@ export class ReplaceableMachine implements StateMachine {
     });
   }
 
-  /** Returns a copy for another member. Read it to its end, or call `return`. */
+  /** Returns the state for a transfer to another member. Read it to its end, or call `return`. */
   capture(): Promise<{ index: number; first: Uint8Array; rest: AsyncIterator<Uint8Array> }> {
     return this.exclusively(async () => {
       const rest = this.machine.snapshot()[Symbol.asyncIterator]();
@@ -92,7 +92,7 @@ export class ReplaceableMachine implements StateMachine {
     });
   }
 
-  /** Call it before a copy is requested. */
+  /** Call it before a transfer is requested. */
   startRecording(): void {
     this.recording = { from: this.index, batches: [] };
   }
@@ -102,20 +102,20 @@ export class ReplaceableMachine implements StateMachine {
     this.recording = null;
   }
 
-  /** Writes the present state to disk, if it can be replaced by this copy. Call it before `replace`. */
-  keep({ index }: StateCopy): Promise<void> {
+  /** Writes the present state to disk, if it can be replaced by the transferred one. Call it before `replace`. */
+  keep({ index }: TransferredState): Promise<void> {
     return this.exclusively(async () => (this.connects(index) ? this.keepState() : undefined));
   }
 
   /**
-   * Replaces the state. Resolves with false if the recording does not connect the copy to the applied index.
+   * Replaces the state. Resolves with false if the recording does not connect the transferred state to the applied index.
    *
    * @param isWanted - Called at the last moment, because any entry can start or cancel a repair.
    * @param pause - Called between batches, so that the protocol keeps running.
-   * @throws Error if the copy cannot be restored, or an entry cannot be applied. The member must then stop.
+   * @throws Error if that state cannot be restored, or an entry cannot be applied. The member must then stop.
    */
   replace(
-    { index, chunks }: StateCopy,
+    { index, chunks }: TransferredState,
     isWanted: () => boolean,
     pause: () => Promise<void> | undefined,
   ): Promise<boolean> {

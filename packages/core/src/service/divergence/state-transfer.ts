@@ -1,5 +1,5 @@
 /**
- * Copies the state of a *donor* to a diverged member, over the peer transport. The member requests one chunk at a time, and
+ * Transfers the state of a *donor* to a diverged member, over the peer transport. The member requests one chunk at a time, and
  * repeats a request that gets no reply. The donor encodes its state in memory, so that its own log is not compacted.
  */
 import * as f from '@dsys/codec/schema';
@@ -8,7 +8,7 @@ import type { Clock } from '../../driver/time/clock.ts';
 import { deadlineIn, withSignal } from '../deadline.ts';
 import type { BackgroundTasks } from '../member/background-tasks.ts';
 import type { Quarantine } from './quarantine.ts';
-import type { ReplaceableMachine, StateCopy } from './replaceable-machine.ts';
+import type { ReplaceableMachine, TransferredState } from './replaceable-machine.ts';
 
 interface ChunkRequest {
   readonly type: 'chunkRequest';
@@ -80,8 +80,8 @@ export class StateTransfer {
     return this.outgoing.size > 0;
   }
 
-  /** Resolves with a complete copy of the donor's state. It rejects if the donor refuses or does not reply, or on abort. */
-  async fetch(donor: NodeId, stopped: AbortSignal): Promise<StateCopy> {
+  /** Resolves with the donor's complete state. It rejects if the donor refuses or does not reply, or on abort. */
+  async fetch(donor: NodeId, stopped: AbortSignal): Promise<TransferredState> {
     const transfer = ++this.lastTransfer;
     const chunks: Uint8Array[] = [];
     for (;;) {

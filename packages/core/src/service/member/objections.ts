@@ -1,5 +1,5 @@
 /**
- * Tells starting members that a peer has refused its replay, so that they do not serve theirs; see `replay-witness.ts`.
+ * Tells starting members that a peer has refused its replay, so that they do not serve theirs; see `replay-judge.ts`.
  *
  * An *objection* is the `repair` request, with which a member asks whether a repair waits for it before it refuses. Objections
  * are kept only in memory.

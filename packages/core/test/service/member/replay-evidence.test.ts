@@ -1,4 +1,4 @@
-/** How a replay that differs from the latest check weighs that check against the member's digests. */
+/** The verifier passes a replay's reports and digests to the judge, and acts on its verdict. */
 import { expect, test, vi } from 'vitest';
 import { encodeCall } from '../../../src/replicated/log-format.ts';
 import { LoggedChecksums } from '../../../src/service/member/logged-checksums.ts';
@@ -12,7 +12,7 @@ const JOURNALS = {
   contradicted: { unverified: { first: 4, last: 4 } },
 };
 
-// One word per member, from n1: its checksum at index 5, followed by `*` for a copy. `-` is no report. The replay gives `x`.
+// One word per member, from n1: its checksum at index 5, followed by `*` if dependent. `-` is no report. The replay gives `x`.
 // A fourth member is a learner.
 test.each([
   ['- a* a', 'complete', 'disputed'],

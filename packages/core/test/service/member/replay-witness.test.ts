@@ -1,25 +1,10 @@
-/** The rules of the wait for a witness, and the checks that it starts. */
+/** The wait for a witness, and the checks that it starts. */
 import { expect, test, vi } from 'vitest';
-import { decideWait, WitnessWait } from '../../../src/service/member/replay-witness.ts';
+import { WitnessWait } from '../../../src/service/member/replay-witness.ts';
+import { StartingCheck } from '../../../src/service/member/starting-check.ts';
 import { peers, registryOf, scriptedNetwork } from '../fakes.ts';
 
 const AGREEING = ['n1', 'n2'];
-
-test.each([
-  [{}, 'wait'],
-  [{ quietMs: 9_999 }, 'wait'],
-  [{ quietMs: 10_000 }, 'serve'],
-  [{ serving: ['n2'], objectors: ['n3'] }, 'serve'],
-  [{ serving: ['n3'] }, 'wait'],
-  [{ serving: ['n3'], agreeing: null }, 'serve'],
-  [{ agreeing: null }, 'wait'],
-  [{ objectors: ['n3'], quietMs: 60_000 }, 'blocked'],
-  [{ objectors: ['n2'] }, 'wait'],
-  [{ objectors: ['n2'], quietMs: 10_000 }, 'serve'],
-  [{ objectors: ['n2'], agreeing: null }, 'blocked'],
-])('n1, which agrees with n2, decides on %j to %s', (changes, expected) => {
-  expect(decideWait({ agreeing: AGREEING, serving: [], objectors: [], quietMs: 0, ...changes })).toBe(expected);
-});
 
 /** n1 has replayed the call at index 4 without a digest, and has agreed with n2 in the check at index 5. */
 function waitingMember(serving: string[]) {
@@ -34,6 +19,7 @@ function waitingMember(serving: string[]) {
   const context = {
     id: 'n1',
     clock,
+    machine: { registry },
     node: { status: () => ({ members: { voters: peers('n1', 'n2', 'n3'), learners: [] } }) },
     quarantine,
     registry: () => registry,
@@ -44,7 +30,8 @@ function waitingMember(serving: string[]) {
   };
   const journal = { unverified: { first: 4, last: 4 } };
   const waits = { expecting: vi.fn(), waitingFor: vi.fn() };
-  const wait = new WitnessWait(context as never, { journal, objections, stateCheck, waits } as never);
+  const check = new StartingCheck(context as never, { journal, replay: {} } as never);
+  const wait = new WitnessWait(context as never, { check, objections, stateCheck, waits } as never);
 
   /** Repeats the attempts for a time, and returns when the member may serve, or null. */
   async function runFor(ms: number): Promise<number | null> {
