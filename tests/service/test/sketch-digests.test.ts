@@ -37,7 +37,8 @@ function digestOf({ type, create, writes }: Kind): number {
     handlersOf({ types: { sketch: type }, state: {}, commands: { unused() {} } }),
     2 ** 24,
   );
-  Object.assign(runner, { state: { sketch: create(0, random) }, isTransactional: true, hasFullUndo: true });
+  runner.state = { sketch: create(0, random) };
+  runner.useLevel(8);
   const other = create(0, random);
   writes[0]?.(other, random, other);
 

@@ -4,7 +4,7 @@
  * not record outcomes. Such an error is therefore only a suspicion, which a later state check can dispel.
  */
 import { maskMessage } from '@dsys/codec';
-import { thrownError } from './command-runner.ts';
+import { thrownError } from './thrown-errors.ts';
 
 const CODES: readonly unknown[] = ['bad-option', 'filter-full', 'outside-window'];
 const MISSING_FUNCTION = / is not a (?:function|constructor)$/;

@@ -2,20 +2,20 @@
 import { CommandRunner, type RunnerHost } from '../../src/replicated/command-runner.ts';
 import { handlersOf } from '../../src/replicated/definition.ts';
 import { decodeCallResult } from '../../src/replicated/log-format.ts';
+import { fullFormat } from '../../src/values/value-format.ts';
 import { encodeValue } from '../../src/values/values.ts';
 
 export const FACTS = { index: 7, now: 1_700_000_000_000, clusterId: 'test' };
 
-export function runnerOf(state: object, types?: object, host?: RunnerHost): CommandRunner {
-  const runner = level7RunnerOf(state, types, host);
-  runner.hasFullUndo = true;
-  return runner;
-}
+export const runnerOf = (state: object, types?: object, host?: RunnerHost) => runnerAt(8, state, types, host);
 
-export function level7RunnerOf(state: object, types?: object, host?: RunnerHost): CommandRunner {
+export const level7RunnerOf = (state: object, types?: object, host?: RunnerHost) => runnerAt(7, state, types, host);
+
+function runnerAt(level: number, state: object, types?: object, host?: RunnerHost): CommandRunner {
   const runner = new CommandRunner(handlersOf({ types, state: {}, commands: { unused: () => 0 } }), 2 ** 24, host);
   runner.state = state;
-  runner.isTransactional = true;
+  runner.useLevel(level);
+  runner.format = fullFormat(runner.format.types); // A test that needs a format without Temporal values sets it.
   return runner;
 }
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newFolder } from '@dsys/machine-kit';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { thrownError } from '../../src/replicated/command-runner.ts';
+import { thrownError } from '../../src/replicated/thrown-errors.ts';
 import { noteFileIn } from '../../src/service/diagnostics/note-file.ts';
 import { type NoteFile, PoisonDetector } from '../../src/service/diagnostics/poison-detector.ts';
 import { programmingErrorLog } from '../../src/service/diagnostics/programming-errors.ts';

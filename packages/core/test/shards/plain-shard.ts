@@ -1,5 +1,6 @@
 /** A shard's real commands and queries on one unreplicated state, for unit tests, simulation and model checking. */
-import { CommandRunner, type Context } from '../../src/replicated/command-runner.ts';
+import type { Context } from '../../src/replicated/command-context.ts';
+import { CommandRunner } from '../../src/replicated/command-runner.ts';
 import { handlersOf } from '../../src/replicated/definition.ts';
 import { decodeCall, decodeCallResult, encodeCall } from '../../src/replicated/log-format.ts';
 import { defineSharded, shardedHandlersOf, shardService } from '../../src/replicated/shards/definition.ts';

@@ -2,10 +2,10 @@
  * At format level 7, a function gets a stored `Date` or byte array itself, and its contents are saved first. That cannot
  * undo everything, such as `transfer()` on the array's buffer, but later entries of that level may depend on it.
  */
-import { areEqualBytes } from '../../values/cbor/format.ts';
-import { type Loss, lossIn } from '../../values/losses.ts';
-import { digestOfChange, NO_WRITES, withValue } from '../digest.ts';
-import type { Watched } from './draft.ts';
+import { areEqualBytes } from '../../../values/cbor/format.ts';
+import { type Loss, lossIn } from '../../../values/losses.ts';
+import { digestOfChange, NO_WRITES, withValue } from '../../digest.ts';
+import type { Watched } from '../draft.ts';
 
 export class SavedDate implements Watched {
   readonly stored: Date;

@@ -2,10 +2,10 @@
  * At format level 7, the view of a `Map` or `Set` has the native prototype, and its own properties replace the methods. A
  * command can observe that, for example in a deep comparison that checks prototypes, so its replay needs the same views.
  */
-import { type Collection, CollectionDraft, type CollectionKind } from './collection-draft.ts';
-import { type Property, viewPropertiesOf } from './collection-methods.ts';
-import { DRAFT, type Scope } from './draft.ts';
-import { UNCLONEABLE } from './view-errors.ts';
+import { type Collection, CollectionDraft, type CollectionKind } from '../collection-draft.ts';
+import { type Property, viewPropertiesOf } from '../collection-methods.ts';
+import { DRAFT, type Scope } from '../draft.ts';
+import { UNCLONEABLE } from '../view-errors.ts';
 
 /** As data properties, these would make V8 give each view a hash table of over 1 kB. Getters take no room in the view. */
 const SET_OPERATIONS = /^(union|intersection|difference|symmetricDifference|is[A-Z]\w+)$/;
