@@ -61,6 +61,6 @@ test.each(['01040473686f70026e3101070108d00f', '01050473686f70026e31010901d00f']
 );
 
 test('kind 90 is reserved, so its request and its reply are refused', () => {
-  expect(() => decodeRequest(bytesOf('075a0473686f70026e31'))).toThrow('kind');
-  expect(() => decodeReply(bytesOf('075a01'))).toThrow('kind');
+  expect(() => decodeRequest(Uint8Array.fromHex('075a0473686f70026e31'))).toThrow('kind');
+  expect(() => decodeReply(Uint8Array.fromHex('075a01'))).toThrow('kind');
 });
