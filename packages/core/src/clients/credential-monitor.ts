@@ -45,7 +45,7 @@ export const withoutTls = (): TypeError =>
     option: 'tls',
   });
 
-const issuesOf = (code: string, details: readonly string[]): HealthIssue[] =>
+const issuesOf = (code: HealthIssue['code'], details: readonly string[]): HealthIssue[] =>
   details.map((detail) => ({ code, detail: `${detail}.` }));
 
 export class CredentialMonitor {

@@ -2,6 +2,7 @@ import type { TransportWarning } from '@dsys/transport';
 import type { StorageStatus } from '@dsys/wal';
 import type { CheckedLimits } from '../configuration/limits.ts';
 import type { Lag } from '../requests/admission.ts';
+import type { HealthIssueCode } from './health-codes.ts';
 
 /** A stable code for the reason why a node is not ready or not live. */
 export type HealthCode =
@@ -62,8 +63,8 @@ export interface HealthWarning {
 
 /** A problem that `health()` reports. */
 export interface HealthIssue {
-  /** A stable identifier. The guide "Health codes" has the cause and remedy of each. Later releases may add codes. */
-  readonly code: string;
+  /** A stable identifier. The guide "Health codes" has the cause and remedy of each. */
+  readonly code: HealthIssueCode;
   /** A description for operators. */
   readonly detail: string;
 }

@@ -17,7 +17,9 @@ export type StatusReport = Pick<ServiceHealth, 'reasons' | 'warnings'> &
 const VERSION = 1;
 const MAX_WAIT_MS = 30_000;
 const TEXT = f.string(2 ** 16);
-const ISSUES = f.list(f.struct<HealthIssue>({ code: TEXT, detail: TEXT }), { maxCount: 1_024, minItemBytes: 2 });
+/** A member of a later release may send a code that this one does not know. It is passed on as it is. */
+const CODE = TEXT as f.Plain<HealthIssue['code']>;
+const ISSUES = f.list(f.struct<HealthIssue>({ code: CODE, detail: TEXT }), { maxCount: 1_024, minItemBytes: 2 });
 const REQUESTS = f.kinds<{ readonly type: 'status' }>('status request', { status: { kind: 1, fields: {} } });
 const REPORTS = f.kinds<StatusReport & { readonly type: 'report' }>('status report', {
   report: {
