@@ -34,6 +34,9 @@ export const HIGHER_LAYERS: Readonly<Record<string, readonly string[]>> = {
   'packages/core/src/clients': ['service', 'shards'],
 };
 
+/** Folders whose subfolders must not import values from each other in a cycle. */
+export const ACYCLIC_FOLDERS: readonly string[] = ['packages/core/src/service'];
+
 /** The npm scope of all libraries. */
 export const SCOPE = '@dsys/';
 

@@ -4,6 +4,7 @@ import { type Repository, readRepository } from '../workspace.ts';
 import { bodiesHaveBraces } from './braces.ts';
 import { decisionsAreLinked } from './decisions.ts';
 import { noClockTimerOrRandom } from './determinism.ts';
+import { foldersImportOneWay } from './folder-cycles.ts';
 import { dependenciesInImports } from './imports.ts';
 import { oneInstallCommand } from './install-instructions.ts';
 import { linksResolve } from './links.ts';
@@ -23,6 +24,7 @@ import { testsAllRun } from './tests.ts';
 const RULES: readonly ((repository: Repository) => Finding[] | Promise<Finding[]>)[] = [
   dependenciesInManifests,
   dependenciesInImports,
+  foldersImportOneWay,
   dependenciesHaveReasons,
   manifestsAreComplete,
   packedTestsDependOnAll,

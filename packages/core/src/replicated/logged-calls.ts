@@ -1,4 +1,4 @@
-/** Tells the log entries that run the application's code from those that do not, for tools that read a stopped member's log. */
+/** Tells the log entries that run the application's code from those that do not. */
 import { decodeCommand } from '../sessions/commands.ts';
 import { decodeSystemCommand, HEADER_BYTES, isEntry, isLevelEntry, PAYLOAD_KIND } from './log-format.ts';
 import type { SystemCommand } from './registry.ts';
@@ -29,4 +29,10 @@ function isBookkeeping(entry: Uint8Array): boolean {
   } catch {
     return false; // A later release or a plain node wrote it.
   }
+}
+
+/** Whether a session command holds calls of the application. */
+export function hasCalls(bytes: Uint8Array): boolean {
+  const command = decodeCommand(bytes);
+  return command !== 'malformed' && command?.type === 'command' && command.payload[0] !== PAYLOAD_KIND.system;
 }

@@ -12,8 +12,8 @@
 import type { DiscoveringTransport } from '../../driver/network/stale-peers.ts';
 import type { LogView } from '../../driver/storage/log-view.ts';
 import { HEADER_BYTES, isEntry } from '../../replicated/log-format.ts';
+import { hasCalls } from '../../replicated/logged-calls.ts';
 import { type Deadline, interruptionOf, pause } from '../deadline.ts';
-import { hasCalls } from './forwarder.ts';
 import type { Replica } from './replica.ts';
 
 type Context = Pick<Replica, 'clock' | 'id' | 'leader' | 'node' | 'silenceMs'>;
