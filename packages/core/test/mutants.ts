@@ -404,7 +404,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C39',
     sentence: 'A member takes a snapshot of a replay that it has not verified yet.',
-    file: 'src/service/member/check-relay.ts',
+    file: 'src/service/divergence/checks/check-relay.ts',
     find: ' || this.observer.isUnverified?.() === true',
     replace: '',
     killedBy: ['../../tests/service/test/divergence-guarantees.test.ts'],
@@ -439,7 +439,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C50',
     sentence: 'Removing a dead voter unblocks an abandoned removal, and leaves one voter.',
-    file: 'src/service/member/membership.ts',
+    file: 'src/service/member/membership/membership.ts',
     find: '      await awaitEarlierRemovals(id, deadline);\n',
     replace: '',
     killedBy: ['../../tests/service/test/removal.test.ts'],
@@ -448,7 +448,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'C51',
     sentence: 'A pending removal delays the addition that would unblock it.',
-    file: 'src/service/member/pending-removals.ts',
+    file: 'src/service/member/membership/pending-removals.ts',
     find: '    if (this.attemptEpoch !== registry().epoch) this.interrupt();\n',
     replace: '',
     killedBy: ['../../tests/service/test/removal.test.ts'],

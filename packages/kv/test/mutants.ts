@@ -163,7 +163,7 @@ export const rows: readonly Row[] = [
   {
     id: 'K60',
     sentence: 'A member that missed a membership change never connects to the new member.',
-    file: '../core/src/service/member/peer-discovery.ts',
+    file: '../core/src/service/member/membership/peer-discovery.ts',
     find: 'this.context.unlistedPeers.admit(members, this.context.clock.now());',
     replace: 'void members;',
     killedBy: ['test/driver/missed-change.test.ts'],

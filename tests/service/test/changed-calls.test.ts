@@ -1,7 +1,7 @@
 /** The calls after the latest state check are verified by their digests. */
 import { MemoryStorage } from '@dsys/wal';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MAX_WAIT_MS } from '../../../packages/core/src/service/member/digest-journal.ts';
+import { MAX_WAIT_MS } from '../../../packages/core/src/service/divergence/replay/digest-journal.ts';
 import { gate, PROTOCOL_NAMES, scenario } from './scenario.ts';
 import { counter, IDS, PROTOCOLS, virtualCluster } from './virtual-cluster.ts';
 

@@ -10,7 +10,7 @@ import * as paxosShards from '@dsys/paxos/shards';
 import * as raft from '@dsys/raft/service';
 import * as raftShards from '@dsys/raft/shards';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { FormatFloor } from '../../../packages/core/src/service/member/format-floor.ts';
+import { FormatFloor } from '../../../packages/core/src/service/member/levels/format-floor.ts';
 import { bank } from '../sharded-bank.ts';
 import { counter, secretOf } from './tcp-cluster.ts';
 import { IDS } from './virtual-cluster.ts';

@@ -5,7 +5,7 @@ import { encodeRecords as encodeRaftRecords } from '@dsys/raft';
 import { RaftNode } from '@dsys/raft/driver';
 import type { Storage } from '@dsys/wal';
 import { beforeAll, describe, vi } from 'vitest';
-import { CheckRelay } from '../../../packages/core/src/service/member/check-relay.ts';
+import { CheckRelay } from '../../../packages/core/src/service/divergence/checks/check-relay.ts';
 import { encodeRecords as encodePaxosRecords } from '../../../packages/paxos/src/multi/codec/records.ts';
 import { checkGroup } from '../../../packages/paxos/src/multi/membership/group.ts';
 import { firstConfiguration } from '../../../packages/raft/src/driver/options.ts';

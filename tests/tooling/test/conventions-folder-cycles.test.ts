@@ -9,7 +9,9 @@ function findingsFor(lines) {
 }
 
 test('two folders that import values from each other are reported at both imports', () => {
-  expect(findingsFor({ 'a/x.ts': "import { y } from '../b/y.ts';", 'b/z.ts': "export { x } from '../a/x.ts';" })).toEqual([
+  expect(
+    findingsFor({ 'a/x.ts': "import { y } from '../b/y.ts';", 'b/z.ts': "export { x } from '../a/x.ts';" }),
+  ).toEqual([
     'packages/core/src/service/a/x.ts:1: a/ imports a value from b/, which depends on a/',
     'packages/core/src/service/b/z.ts:1: b/ imports a value from a/, which depends on b/',
   ]);
@@ -18,7 +20,10 @@ test('two folders that import values from each other are reported at both import
 test.each([
   ['a subfolder', { 'a/x.ts': "import '../b/c/y.ts';", 'b/d/z.ts': "import '../../a/x.ts';" }],
   ['a parent', { 'a/x.ts': "import './b/y.ts';", 'a/b/y.ts': "import '../z.ts';" }],
-  ['a third folder', { 'a/x.ts': "import '../b/y.ts';", 'b/y.ts': "import '../c/z.ts';", 'c/z.ts': "import '../a/w.ts';" }],
+  [
+    'a third folder',
+    { 'a/x.ts': "import '../b/y.ts';", 'b/y.ts': "import '../c/z.ts';", 'c/z.ts': "import '../a/w.ts';" },
+  ],
 ])('a cycle through %s is reported', (_, lines) => {
   expect(findingsFor(lines)).toHaveLength(Object.keys(lines).length);
 });

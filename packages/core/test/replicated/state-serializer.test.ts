@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { ManualClock } from '../../src/driver/time/manual-clock.ts';
 import { TimeSlicer } from '../../src/driver/time/yield.ts';
 import { StateSerializer } from '../../src/replicated/state-serializer.ts';
-import { defaultCheckIntervalMs } from '../../src/service/member/state-check.ts';
+import { defaultCheckIntervalMs } from '../../src/service/divergence/checks/state-check.ts';
 import { encodeValue } from '../../src/values/values.ts';
 import * as oracle from '../values/cborg-values.ts';
 

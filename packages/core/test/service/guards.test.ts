@@ -5,9 +5,9 @@ import { encodeEntry } from '../../src/replicated/log-format.ts';
 import { applySystemCommand, EMPTY_REGISTRY, type SystemCommand } from '../../src/replicated/registry.ts';
 import { newestCommon } from '../../src/replicated/releases/versions.ts';
 import { nextStep, type StartupStatus } from '../../src/replicated/startup-rules.ts';
-import { clockWarnings } from '../../src/service/member/clock-reset.ts';
-import { Forwarder } from '../../src/service/member/forwarder.ts';
-import { answerMembership, type LeaderContext } from '../../src/service/member/leader-tasks.ts';
+import { clockWarnings } from '../../src/service/member/calls/clock-reset.ts';
+import { Forwarder } from '../../src/service/member/calls/forwarder.ts';
+import { answerMembership, type LeaderContext } from '../../src/service/member/membership/leader-tasks.ts';
 
 const ORIGIN = 7;
 const COMMAND = Uint8Array.of(1);

@@ -4,7 +4,7 @@ import { NotApplied } from '../../src/replicated/errors.ts';
 import { Admission } from '../../src/service/client/admission.ts';
 import { Caller } from '../../src/service/client/caller.ts';
 import { ReplaceableMachine } from '../../src/service/divergence/replaceable-machine.ts';
-import { resetClock } from '../../src/service/member/clock-reset.ts';
+import { resetClock } from '../../src/service/member/calls/clock-reset.ts';
 import { DryRuns } from '../../src/service/releases/dry-runs.ts';
 import { manualTime, observed } from './fakes.ts';
 

@@ -18,8 +18,8 @@ import {
 } from '../../replicated/log-format.ts';
 import { Caller, type Submitted } from '../client/caller.ts';
 import { deadlineIn, onAbort } from '../deadline.ts';
-import { FROM_SERVICE } from '../member/proposal-guard.ts';
 import type { Replica } from '../member/replica.ts';
+import { FROM_SERVICE } from '../proposal-guard.ts';
 
 /** Time for which a call waits for its session. */
 const SESSION_TIMEOUT_MS = 10_000;

@@ -10,8 +10,8 @@ import { type ChosenRepair, isDonorReady, openRepair, repairAwaiting } from '../
 import { deadlineIn, pause, withSignal } from '../deadline.ts';
 import type { Part } from '../member/part.ts';
 import type { Replica } from '../member/replica.ts';
-import { durableSnapshot, type SnapshotContext } from '../member/snapshots.ts';
-import type { StateCheck } from '../member/state-check.ts';
+import { durableSnapshot, type SnapshotContext } from '../snapshots/snapshots.ts';
+import type { StateCheck } from './checks/state-check.ts';
 import { differ, tally } from './majority.ts';
 import type { TransferredState } from './replaceable-machine.ts';
 

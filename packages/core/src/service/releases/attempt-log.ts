@@ -4,7 +4,7 @@ import { encodeSystemCommand } from '../../replicated/log-format.ts';
 import type { Registry, SystemCommand } from '../../replicated/registry.ts';
 import type { ServiceMachine } from '../../replicated/service-machine.ts';
 import { deadlineIn } from '../deadline.ts';
-import type { Forwarder } from '../member/forwarder.ts';
+import type { Forwarder } from '../member/calls/forwarder.ts';
 
 /** The key under which a service offers its {@link AttemptLog} to the shards. */
 export const ATTEMPT_LOG: unique symbol = Symbol.for('@dsys/core attemptLog');

@@ -4,8 +4,8 @@ import { heapLimitBytes } from '../../../src/driver/configuration/heap.ts';
 import { systemClock } from '../../../src/driver/time/clock.ts';
 import { Admission } from '../../../src/service/client/admission.ts';
 import { CallQueue, type CallWindow } from '../../../src/service/client/call-queue.ts';
-import { QueryScheduler } from '../../../src/service/member/query-scheduler.ts';
-import { ResultEviction } from '../../../src/service/member/result-eviction.ts';
+import { QueryScheduler } from '../../../src/service/member/calls/query-scheduler.ts';
+import { ResultEviction } from '../../../src/service/member/calls/result-eviction.ts';
 import { decodeCommand } from '../../../src/sessions/commands.ts';
 import { manualTime, observed } from '../fakes.ts';
 
