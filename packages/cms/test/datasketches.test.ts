@@ -68,7 +68,7 @@ test('merged, it is the sketch of both streams', () => {
 
 test('an empty sketch serializes to only its header', () => {
   const bytes = DataSketchesCountMin.create({ width: 64, depth: 3 }).toBytes();
-  expect(Buffer.from(bytes).toString('hex')).toBe('02011201000000004000000003cc9300');
+  expect(bytes.toHex()).toBe('02011201000000004000000003cc9300');
   expect(DataSketchesCountMin.fromBytes(bytes).toBytes()).toEqual(bytes);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DataSketchesHyperLogLog, type DataSketchesType } from '../src/compat/datasketches/index.ts';
-import { keys, OTHERS, othersFile, toHex, vector, vectorJson } from './support.ts';
+import { keys, OTHERS, othersFile, vector, vectorJson } from './support.ts';
 
 interface Made {
   readonly file: string;
@@ -26,7 +26,7 @@ test.each(vectorJson<{ hll: readonly Made[] }>('datasketches/made.json').hll)(
     // do not.
     const expected = bytes.slice();
     if (read.representation === 'hll' && read.type !== 'HLL_4') expected[5]! &= ~8;
-    if (read.representation !== 'set') expect(toHex(read.toBytes())).toBe(toHex(expected));
+    if (read.representation !== 'set') expect(read.toBytes().toHex()).toBe(expected.toHex());
   },
 );
 
@@ -57,9 +57,9 @@ if (OTHERS !== undefined)
         // Bit for bit Java's, but for the martingale's last digits: it starts from what DataSketches interpolates in a table.
         const written = ours.toBytes({ type });
         if (n > 384) written.set(bytes.subarray(8, 16), 8);
-        expect(toHex(written)).toBe(toHex(bytes));
+        expect(written.toHex()).toBe(bytes.toHex());
         // A compact table has no gaps, so every reader, including DataSketches, lays it out again.
-        if (read.representation !== 'set') expect(toHex(read.toBytes())).toBe(toHex(bytes));
+        if (read.representation !== 'set') expect(read.toBytes().toHex()).toBe(bytes.toHex());
         else expect([...read.toBytes()].sort()).toEqual([...bytes].sort());
       },
     );
@@ -74,7 +74,7 @@ test('every type converts to every other type', () => {
   for (const from of TYPES)
     for (const to of TYPES) {
       const converted = DataSketchesHyperLogLog.fromBytes(sketch.toBytes({ type: from })).toBytes({ type: to });
-      expect(toHex(converted)).toBe(toHex(sketch.toBytes({ type: to })));
+      expect(converted.toHex()).toBe(sketch.toBytes({ type: to }).toHex());
     }
 });
 

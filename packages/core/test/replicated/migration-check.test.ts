@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { handlersOf } from '../../src/replicated/definition.ts';
 import { adviceOnResult } from '../../src/service/releases/status.ts';
 import { dryRunOf as run } from './dry-run.ts';
@@ -26,9 +26,11 @@ const ADA = { name: 'Ada' };
 const BY_ID = new Map(['ada', 'bob'].map((id) => [id, { id }]));
 const COUNTER = { stored: { next: 4 }, before: { next: 1 } };
 const NESTED_COUNTER = { stored: { ids: { orders: { next: 4 } } }, before: { ids: { orders: { next: 1 } } } };
-const DUE = Temporal.PlainDate.from('2030-01-31');
+const DUE = globalThis.Temporal?.PlainDate.from('2030-01-31');
 const INVOICES = { stored: [{ due: DUE }, { due: null }], before: [] };
 const EMAILS = { stored: [{ email: 'ada@example.com' }, { email: null }], before: [] };
+
+beforeEach(({ skip }) => skip(!globalThis.Temporal, 'this build of Node.js has no Temporal'));
 
 const dictionary = (fields: object) => Object.assign(Object.create(null), fields);
 const table = (size: number) => Object.fromEntries(Array.from({ length: size }, (_, i) => [`u${i}`, { n: i }]));

@@ -1,3 +1,4 @@
+import v8 from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { defaultSnapshotAfterEntries, ManualClock } from '../../src/driver/index.ts';
 import { isSnapshotDue, retentionIndex, type SnapshotHead } from '../../src/snapshots/index.ts';
@@ -32,7 +33,8 @@ test.each([
 });
 
 test('the default limit on entries follows the heap limit, except on an injected clock', () => {
-  vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=128');
-  onTestFinished(() => void vi.unstubAllEnvs());
+  const heap = { ...v8.getHeapStatistics(), heap_size_limit: 128 * 2 ** 20 };
+  const statistics = vi.spyOn(v8, 'getHeapStatistics').mockReturnValue(heap);
+  onTestFinished(() => statistics.mockRestore());
   expect([undefined, new ManualClock()].map(defaultSnapshotAfterEntries)).toEqual([41_944, 250_000]);
 });
