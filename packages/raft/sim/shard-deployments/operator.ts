@@ -69,9 +69,9 @@ function* recover(site: Site): Script {
   const ids = site.shards[shardOfMember(canary)]!;
   let nextRequestUs = run.nowUs() + pick(run.random, [500_000, 3_000_000]);
   while (site.running.get(canary)?.build !== site.builds.get(canary) || !repairs.hasRecovered(ids)) {
-    const isDue = !repairs.isRepairing && run.nowUs() >= nextRequestUs && repairs.isRequested;
+    const isDue = !repairs.isRepairOpen && run.nowUs() >= nextRequestUs && repairs.isRequested;
     if (isDue && site.started.get(canary) === site.builds.get(canary)) site.repairer = pick(run.random, ids);
-    if (isDue || repairs.isRepairing) nextRequestUs = run.nowUs() + 2_000_000;
+    if (isDue || repairs.isRepairOpen) nextRequestUs = run.nowUs() + 2_000_000;
     yield { type: 'wait', what: `one state on ${ids}` };
   }
   site.repairer = null;

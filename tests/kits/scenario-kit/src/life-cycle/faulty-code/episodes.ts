@@ -50,10 +50,10 @@ async function untilRecovered(operator: ServiceOperator): Promise<void> {
   while (!repairs.hasRecovered(cluster.members)) {
     const refused = cluster.members.find((id) => cluster.stopped.has(id));
     const edited = repairs.refusedForDigests().filter((id) => cluster.stopped.has(id));
-    if (edited.length > 0 && !repairs.isRepairing && cluster.nowMs() > acceptFromMs) {
+    if (edited.length > 0 && !repairs.isRepairOpen && cluster.nowMs() > acceptFromMs) {
       // A repair needs a majority, which the other members cannot form. The refusal names this remedy too.
       for (const id of edited) await operator.start(id, { allowReplayMismatch: true });
-    } else if (repairs.isRepairing) {
+    } else if (repairs.isRepairOpen) {
       nextRequestMs = cluster.nowMs() + 2_000;
       if (refused !== undefined) await operator.start(refused);
     } else if (repairs.isRequested && cluster.nowMs() >= nextRequestMs) {

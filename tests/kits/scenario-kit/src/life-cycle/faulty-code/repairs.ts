@@ -27,6 +27,8 @@ const CHANGED_CALL = 'now writes other values';
 const CANCEL_SHARE = 0.15;
 const MISTAKE_SHARE = 0.1;
 
+const hasOpenRepair = ({ registry }: Replica): boolean => (registry().repair?.waitingFor.length ?? 0) > 0;
+
 /** The admin routes that the CLI uses. */
 interface Routes {
   compare(options: object): Promise<{ index?: number; states?: { id: string; checksum?: string }[] }>;
@@ -56,8 +58,16 @@ export class Repairs<State> {
     this.faultIn = faultIn;
   }
 
+  /** Whether any member knows of an open repair. One that waits for a snapshot may have missed its end. */
   get isRepairing(): boolean {
-    return [...this.members.values()].some(({ running }) => running?.replica.registry().repair?.waitingFor.length);
+    return this.replicas().some(hasOpenRepair);
+  }
+
+  /** Whether a repair is open on the member that has applied the most. Otherwise, the operator can request another. */
+  get isRepairOpen(): boolean {
+    const appliedBy = ({ node }: Replica): number => node.status().appliedIndex;
+    const [latest] = this.replicas().sort((a, b) => appliedBy(b) - appliedBy(a));
+    return latest !== undefined && hasOpenRepair(latest);
   }
 
   /** Whether a member's health or refusal asks for a repair. */
@@ -181,6 +191,10 @@ export class Repairs<State> {
     }
 
     return true;
+  }
+
+  private replicas(): Replica[] {
+    return [...this.members.values()].flatMap(({ running }) => running?.replica ?? []);
   }
 
   private messages(): string[] {
