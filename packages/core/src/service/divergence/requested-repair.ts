@@ -139,8 +139,13 @@ export class RepairRequests {
     const endMs = context.clock.now() + this.reportTimeoutMs();
     let best = context.registry();
     while (countIn(best) < ids.length && context.clock.now() < endMs) {
-      await this.wait(deadline);
+      await pause(context.clock, POLL_MS, deadline.signal);
       if (countIn(context.registry()) > countIn(best)) best = context.registry();
+
+      // With a large state, the wait for a silent member can exceed the timeout. The operator still needs the other reports.
+      const reason = this.interruption(deadline);
+      if (reason === 'timeout' && countIn(best) > 0) break;
+      if (reason !== null) throw interrupted(reason);
     }
 
     const states = ids.map((id) => best.checksums.find((report) => report.id === id) ?? { id });
