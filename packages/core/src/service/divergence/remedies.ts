@@ -32,7 +32,7 @@ export function changedCalls(index: number, payload: Uint8Array, types: Register
  * @param family - The CLI's command family, such as `raft`.
  */
 export const chooseState = (family: string): string =>
-  `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID", where ID is a member with the correct state`;
+  `call repair({ from: ID }) on any member, or run "dsys ${family} repair --from ID" with the URL of its admin API, where ID is a member with the correct state`;
 
 /**
  * Returns the remedy for a cluster in which no state has a majority.

@@ -149,7 +149,8 @@ export class LevelNegotiation implements Part {
     }
     if (this.obstacles.length === 0 || clock.now() - (this.firstRoundAt ?? clock.now()) < WARN_AFTER_MS) return [];
     const reasons = this.obstacles.map(({ id, reason }) => `${id} ${reason}`).join('; ');
-    const detail = `The cluster is still at format level ${level}, so the features of level ${level + 1} are off: ${reasons}. Upgrade or remove these members, or set maxFormatLevel to ${level} on all members.`;
+    const hold = level < settings.formatLevels.min ? '' : `, or set maxFormatLevel to ${level} on all members`;
+    const detail = `The cluster is still at format level ${level}, so the features of level ${level + 1} are off: ${reasons}. Upgrade or remove these members${hold}.`;
     return [{ code: 'format-level-pending', detail }];
   }
 
