@@ -7,7 +7,7 @@
  */
 import type { Replica } from '../../member/replica.ts';
 
-export type HasherContext = Pick<Replica, 'clock' | 'machine' | 'runner' | 'signal'>;
+export type HasherContext = Pick<Replica, 'clock' | 'machine' | 'node' | 'runner' | 'signal'>;
 
 export interface StateHash {
   /** There is none if the state cannot be serialized. */
@@ -50,9 +50,10 @@ export class StateHasher {
   }
 
   private async compute(isSuperseded: () => boolean): Promise<StateHash | null> {
-    const { clock, machine, runner, signal } = this.context;
+    const { clock, machine, node, runner, signal } = this.context;
     const { serializer } = runner!;
-    const isAbandoned = (): boolean => isSuperseded() || signal.aborted;
+    // The node outlives the signal while `close()` takes its snapshot, which needs the verdict of this check.
+    const isAbandoned = (): boolean => isSuperseded() || (signal.aborted && !node.health().live);
     const startMs = clock.now();
 
     const checksums = await serializer.checksums(machine.formatLevel, isAbandoned);

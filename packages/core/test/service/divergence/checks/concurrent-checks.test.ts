@@ -91,11 +91,15 @@ test('the hash of a custom state machine is reported at once, even after the nex
   expect(replica.trySystem.mock.calls.flat()).toMatchObject([{ index: 3, checksum: 'a' }]);
 });
 
-test('a member that stops abandons its hash, and judges nothing', async () => {
+test('a member abandons its hash once its node has stopped, and judges nothing', async () => {
   const replica = replicaOf();
   const check = new StateCheck(replica as never, () => false);
   void check.onCheck(5);
   replica.stopping.abort();
+  replica.node.health = () => ({ live: true });
+  expect(replica.hashes[0]!.isAbandoned()).toBe(false);
+
+  replica.node.health = () => ({ live: false });
   expect(replica.hashes[0]!.isAbandoned()).toBe(true);
 
   replica.hashes[0]!.resolve([]);
