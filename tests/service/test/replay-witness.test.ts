@@ -220,6 +220,18 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
       },
     );
 
+    test('the others do not serve if a member with the previous code is unverified, although it has no vote', async () => {
+      const s = await afterCrash(FIVE);
+      const [late, ...edited] = s.others;
+      await s.restart(edited, EDITED);
+      await s.advance(4_000);
+      await s.restart([late]);
+      await s.advance(12_000);
+
+      expect(s.replica(late)!.quarantine.stage).toBe('unverified');
+      expect(s.outcomes(edited)).toEqual(['waits', 'waits', 'waits']);
+    });
+
     test('the others do not serve next to a witness that keeps running, and whose reports are slow', async () => {
       const s = await crashingCluster(protocol, IDS);
       const [witness, others] = [s.leader(), s.followers()];

@@ -6,6 +6,7 @@ import type { WaitLog } from '../../cluster/wait-log.ts';
 import { pause } from '../../deadline.ts';
 import type { PoisonDetector } from '../../diagnostics/poison-detector.ts';
 import type { DigestJournal } from '../../divergence/replay/digest-journal.ts';
+import type { Objections } from '../../divergence/replay/objections.ts';
 import { OVERRIDE, type ReplayVerifier } from '../../divergence/replay/replay-verifier.ts';
 import type { WitnessWait } from '../../divergence/replay/replay-witness.ts';
 import type { StartingCheck } from '../../divergence/replay/starting-check.ts';
@@ -32,6 +33,7 @@ interface OtherParts {
   readonly check: StartingCheck;
   readonly floor: FormatFloor;
   readonly levels: Pick<LevelNegotiation, 'tick'>;
+  readonly objections: Pick<Objections, 'send'>;
   readonly replay: Pick<ReplayVerifier, 'hasAcceptedChange'>;
   /** Null if the service has a custom state machine. */
   readonly rollout: Rollout | null;
@@ -143,7 +145,7 @@ export class CatchUp implements Part {
   /** Does the work that a repair needs from the parts that have not started yet. */
   private async awaitRepair(): Promise<void> {
     const { id, node, quarantine } = this.context;
-    const { floor, levels, rollout, startChecks } = this.parts;
+    const { floor, levels, objections, rollout, startChecks } = this.parts;
     // A dispute ends with the next check, in which the only voter is a majority.
     if (!quarantine.isInDispute && node.status().members?.voters.every((voter) => voter.id === id)) {
       throw new StartupFailed('replay-mismatch', `${quarantine.problem} No other voter can repair it. ${OVERRIDE}`);
@@ -156,5 +158,8 @@ export class CatchUp implements Part {
     this.host.waits.waitingFor('the repair of this member', quarantine.reasons()[0]!.detail);
     await levels.tick();
     await rollout?.tick();
+
+    // This member may be a witness whose code is correct, but its report has no vote.
+    if (quarantine.isIn('unverified')) await objections.send();
   }
 }

@@ -127,6 +127,16 @@ test('a member serves next to a peer that does, if no check has had a majority',
   expect(await runFor(100)).toBe(0);
 });
 
+test.each([
+  ['independent', true],
+  ['suspect', false],
+])('a differing report with the standing %s is an objection: %s', async (standing, isObjection) => {
+  const { objections, registry, runFor } = waitingMember([]);
+  registry.checksums.push({ id: 'n3', checksum: 'b', standing });
+  await runFor(100);
+  expect(objections.receive.mock.calls.length > 0).toBe(isObjection);
+});
+
 test('a peer that serves another state is an objector, and causes no check', async () => {
   const { checkTimes, objections, registry, runFor } = waitingMember(['n3']);
   registry.checksums.push({ id: 'n3', checksum: 'b', standing: 'independent' });
