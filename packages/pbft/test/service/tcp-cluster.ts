@@ -7,6 +7,7 @@ import type { WatchedTransport } from '@dsys/transport';
 import { PinnedCertificate, Port } from '@dsys/transport/port';
 import { onTestFinished } from 'vitest';
 import { checkClusterFile, connect, defineService, replicate } from '../../src/entry-points/service.ts';
+import { PEER_PROTOCOL } from '../../src/service/tcp/protocol.ts';
 import { certificateFor, createCluster } from './directories.ts';
 
 const counter = defineService({ state: { count: 0 }, commands: { add: (state) => ++state.count } });
@@ -45,7 +46,7 @@ export async function setUp() {
       peers,
       incarnation: 1,
       boot: 9,
-      protocol: { min: 1, max: 1 },
+      protocol: PEER_PROTOCOL,
     });
     // A listener reports `up` before the dialler has checked it, so only a frame from n1 proves acceptance.
     return outcomeOf(transport, dialler === 'n2').finally(() => port.close());
