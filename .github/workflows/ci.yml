@@ -16,7 +16,7 @@ concurrency:
 jobs:
   everything:
     runs-on: ubuntu-24.04
-    timeout-minutes: 197
+    timeout-minutes: 202
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
