@@ -65,7 +65,7 @@ export class Repairs<State> {
 
   /** Whether a repair is open on the member that has applied the most. Otherwise, the operator can request another. */
   get isRepairOpen(): boolean {
-    const appliedBy = ({ node }: Replica): number => node.status().appliedIndex;
+    const appliedBy = ({ node }: Replica): number => node.status().appliedIndex ?? 0;
     const [latest] = this.replicas().sort((a, b) => appliedBy(b) - appliedBy(a));
     return latest !== undefined && hasOpenRepair(latest);
   }
