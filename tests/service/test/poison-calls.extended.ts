@@ -100,6 +100,11 @@ async function supervisorOf(kind: string) {
   };
 }
 
+/** Makes ten calls, so that the next one reaches the log. Concurrent calls would skip their trials after a slow one. */
+async function useUpTrials(call: () => Promise<unknown>): Promise<void> {
+  for (let i = 0; i < 10; i++) await call();
+}
+
 describe.each(['Raft', 'Multi-Paxos', 'shards', 'PBFT'])('%s', (kind) => {
   const needs = kind === 'PBFT' ? [OPENSSL] : [];
 
@@ -107,8 +112,9 @@ describe.each(['Raft', 'Multi-Paxos', 'shards', 'PBFT'])('%s', (kind) => {
     const supervisor = await supervisorOf(kind);
     await supervisor.restart();
     const call = await supervisor.connect();
+    await useUpTrials(() => call.split(100, 25));
     // These calls share log entries, so `this.index` differs from the log index afterwards.
-    await Promise.all(Array.from({ length: 50 }, () => call.split(100, 25)));
+    await Promise.all(Array.from({ length: 40 }, () => call.split(100, 25)));
     const poison = call.split(100, 0).catch((error) => error);
 
     const { command, firstStatement } = await supervisor.diagnose(/unresponsive/);
@@ -139,8 +145,7 @@ test('a call that exhausts the heap is named, and can be refused', async () => {
   await supervisor.restart({ flags });
   const call = await supervisor.connect();
   await call.split(100, 25);
-  // These calls use up the command's trials, so the next one reaches the log.
-  await Promise.all(Array.from({ length: 10 }, () => call.label(0)));
+  await useUpTrials(() => call.label(0));
   call.label(-1).catch(() => undefined);
 
   const { command, firstStatement } = await supervisor.diagnose(/out of memory/, flags);
