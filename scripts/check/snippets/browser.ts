@@ -3,8 +3,12 @@ import { NODE_ENTRIES, NODE_LIBRARIES, SCOPE } from '../dependencies.ts';
 import { DECLARATION, type Snippet } from './extract.ts';
 
 const IMPORT = /^(?:import\s+(?!type\b)(?:[^'";]*\sfrom\s+)?|.*(?<!\.)\bimport\()['"]([^'"]+)['"]/gm;
-/** The globals of Node.js, and the simulator's option that replaces them. */
-const NODE_GLOBAL = /\b(?:process\.\w|Buffer\.\w|setImmediate\(|import\.meta\b|globals: 'simulated')/;
+/**
+ * The globals of Node.js, and the simulator's option that replaces them. A browser has `SharedArrayBuffer` only on a page
+ * with cross-origin isolation, which the site lacks.
+ */
+const NODE_GLOBAL =
+  /\b(?:process\.\w|Buffer\.\w|setImmediate\(|SharedArrayBuffer\(|import\.meta\b|globals: 'simulated')/;
 
 /** Whether an import, such as `@dsys/raft/driver`, works in a browser. */
 export function isBrowserEntry(specifier: string): boolean {

@@ -15,6 +15,7 @@ test.each([
   ["import '@dsys/chaos';", false],
   ["const fs = await import('node:fs');", false],
   ['console.log(process.pid);', false],
+  ['const memory = new SharedArrayBuffer(8);', false],
   ["const system = { globals: 'simulated' };", false],
   ['declare const key: string;', false],
 ])('a program with %j runs in a browser: %s', (line, expected) => {
