@@ -127,7 +127,7 @@ describe.each(MANAGERS)('$title', (manager) => {
     expect(await runNode('-p', "require('@dsys/raft/package.json').name")).toBe('@dsys/raft\n');
   });
 
-  test.each(['load-balancer', 'bloom-filter', 'replicated-service', 'distributed-lock'])(
+  test.each(['hash-ring', 'bloom-filter', 'replicated-service', 'distributed-lock'])(
     'runs the first JavaScript program of %s.md without edits',
     async (guide) => {
       const { snippets } = extract(guide, read(ROOT, 'apps/docs/guide', `${guide}.md`));
