@@ -30,8 +30,8 @@ outline: 2
 # Changelog
 
 All packages share one version. Changes to \`core\` also affect the protocols and stores that run on it.
-[Upgrading](../guide/upgrading.md) has the procedure, and the steps from the previous release. For releases before 0.12.0, run
-\`git show bb70c458a:packages/NAME/CHANGELOG.md\` in a clone.`;
+[Upgrading](../guide/upgrading.md) has the procedure, and the steps from the previous release. For releases before 0.13.0, run
+\`git show e1c79191c:packages/NAME/CHANGELOG.md\` in a clone.`;
 
 const ROOT_FOLDER = '.';
 
